@@ -2,6 +2,7 @@
 
 import hashlib
 import os
+import re
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
@@ -18,7 +19,18 @@ def installed_version(package: Path = _PACKAGE) -> str:
     for name in sorted(_list_sources(package)):
         with open(f"{package}/{name}", "rb", buffering=0) as file:  # noqa: PTH123 - it is faster
             digest.update(b"\0".join((name.encode(), file.read(), b"")))
-    return f"{RELEASE}+{digest.hexdigest()[:8]}"
+    release = RELEASE if package == _PACKAGE else _read_release(package)
+    return f"{release}+{digest.hexdigest()[:8]}"
+
+
+def _read_release(package: Path) -> str:
+    """Return the release of another copy of pic, without running its code."""
+    try:
+        source = (package / "core/version.py").read_text(encoding="utf-8", errors="replace")
+    except OSError:
+        source = ""
+    match = re.search(r'^RELEASE = "([\w.]+)"', source, re.MULTILINE)
+    return match[1] if match else "unknown"
 
 
 def _list_sources(package: Path, folder: str = "") -> Iterator[str]:

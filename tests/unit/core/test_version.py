@@ -21,3 +21,16 @@ def test_the_version_tells_sources_apart_and_not_places(tmp_path: Path) -> None:
 
 def test_the_release_is_that_of_the_distribution() -> None:
     assert tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["version"] == RELEASE
+
+
+def test_another_copy_has_its_own_release(tmp_path: Path) -> None:
+    (tmp_path / "core").mkdir()
+    (tmp_path / "core/version.py").write_text('RELEASE = "0.6.0"\n')
+
+    assert installed_version(tmp_path).startswith("0.6.0+")
+
+
+def test_this_source_has_the_same_version_by_another_path(tmp_path: Path) -> None:
+    (tmp_path / "pic").symlink_to(ROOT / "pic")
+
+    assert installed_version(tmp_path / "pic") == installed_version()
