@@ -41,6 +41,14 @@ def find_workflow_folder(root: Path, forge: str) -> str:
     return _FOLDERS[forge][0]
 
 
+def name_forge(workflow: str) -> str:
+    """Return the forge to which the path of a workflow belongs."""
+    for forge, folders in _FOLDERS.items():
+        if workflow.startswith(folders[0]):
+            return forge
+    return GITLAB
+
+
 def _has_files(path: Path) -> bool:
     # Git keeps no empty folder, so the forge never sees one.
     return any(file.is_file() for file in path.rglob("*"))

@@ -7,7 +7,14 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 
-from pic.cli.project_files import git_files, pipeline_files, requirements, scaffold, subfolder
+from pic.cli.project_files import (
+    forges,
+    git_files,
+    pipeline_files,
+    requirements,
+    scaffold,
+    subfolder,
+)
 from pic.core import repository, wording
 from pic.core.errors import SettingsError
 from pic.settings import workflows
@@ -26,7 +33,7 @@ def check_schedule(file: StackFile, forge: str) -> None:
     name = workflows.choose_name(location, SCHEDULE, shorten_stack_name(file.stack))
     path = pipeline_files.find_single_workflow_path(forge, SCHEDULE, name, location.top)
     with pipeline_files.explain_file_errors():
-        _refuse(_find_schedule_problem(file, path))
+        _refuse(_find_schedule_problem(file, path, forge))
 
 
 def check_full_pipeline(file: StackFile, forge: str) -> None:
@@ -46,7 +53,7 @@ def check_full_pipeline(file: StackFile, forge: str) -> None:
         path = pipeline_files.find_full_workflow_path(forge, SCHEDULE, file.root)
         if pipeline_files.installs_requirements(forge):
             is_new = not os.path.lexists(file.root / path)
-            if problem := _find_install_problem(file.root, is_new=is_new):
+            if problem := _find_install_problem(file.root, f"--ci {forge}", is_new=is_new):
                 _refuse(f"{problem}. {singles}")
         _refuse(_find_ignored_file(file, path))
 
@@ -59,7 +66,7 @@ def list_schedule_problems(file: StackFile) -> Iterator[str]:
     paths = [path for path, _ in workflows.read_files(location.top, SCHEDULE, name)]
     for path in paths:
         with pipeline_files.explain_file_errors():
-            if problem := _find_schedule_problem(file, path):
+            if problem := _find_schedule_problem(file, path, forges.name_forge(path)):
                 yield problem
     if not location.subfolder:
         return
@@ -75,7 +82,7 @@ def _refuse(problem: str) -> None:
         raise SettingsError([f"{problem}. pic wrote nothing"])
 
 
-def _find_schedule_problem(file: StackFile, path: str) -> str:
+def _find_schedule_problem(file: StackFile, path: str, forge: str) -> str:
     location = repository.locate(file.root)
     workflow = location.top / path
     shown = location.format_path(path)
@@ -88,11 +95,12 @@ def _find_schedule_problem(file: StackFile, path: str) -> str:
                 f" has moved here, delete that workflow, and let {wording.format_command('init')}"
                 " write it again. Otherwise rename that workflow"
             )
-    problem = _find_install_problem(file.root, is_new=not workflow.is_file())
+    job_flags = f"--ci {forge} --only {SCHEDULE}"
+    problem = _find_install_problem(file.root, job_flags, is_new=not workflow.is_file())
     return problem or _find_ignored_file(file, shown)
 
 
-def _find_install_problem(root: Path, *, is_new: bool) -> str:
+def _find_install_problem(root: Path, job_flags: str, *, is_new: bool) -> str:
     if requirements.is_clone(root):
         return ""
     cannot = "the job could not install pic, because"
@@ -113,7 +121,7 @@ def _find_install_problem(root: Path, *, is_new: bool) -> str:
         cause = "names it by a local path or an ssh address"
     else:
         return ""
-    return f"{cannot} {requirements.FILE} {cause}. {requirements.advise_renewal(root)}"
+    return f"{cannot} {requirements.FILE} {cause}. {requirements.advise_renewal(root, job_flags)}"
 
 
 def _find_ignored_file(file: StackFile, workflow: str) -> str:

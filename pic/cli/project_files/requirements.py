@@ -125,10 +125,13 @@ def is_private(line: str) -> bool:
     return "file://" in line or "ssh://" in line
 
 
-def advise_renewal(root: Path) -> str:
-    """Say how a project gets requirements with this pic. Only pic's own file may be deleted."""
+def advise_renewal(root: Path, job_flags: str = "") -> str:
+    """Say how a project gets requirements with this pic. Only pic's own file may be deleted.
+
+    Only with the flags of a job does `pic init` name a pic that a runner can install.
+    """
     written = read_file(root)
-    init = wording.format_stack_command("init")
+    init = wording.format_stack_command("init", job_flags)
     if not os.path.lexists(root / FILE):
         return f"To write {FILE}, run {init}"
     if _OWN_HEAD.match(written):

@@ -9,7 +9,7 @@ import pytest
 
 from pic.cli.doctor import project
 from pic.cli.main import main
-from pic.cli.project_files import forges, job_checks, scaffold, wheel
+from pic.cli.project_files import forges, job_checks, pipeline_files, scaffold, wheel
 from pic.core import origin
 from pic.core.origin import DISTRIBUTION, Origin
 from pic.settings.stack_file import StackFile
@@ -78,6 +78,17 @@ def test_only_pics_own_requirements_may_be_deleted(head, line, read_refusal):
 
     assert says(message, "requirements.txt")
     assert ("delete" in message) == bool(head)
+    assert ("pic init --ci github --only schedule" in message) == bool(head)
+
+
+@pytest.mark.parametrize("forge", forges.ALL)
+def test_the_cure_for_a_written_schedule_names_its_forge(top, forge):
+    workflow = pipeline_files.find_single_workflow_path(forge, "schedule", "prod")
+    write_files({"requirements.txt": HEAD, STACK: "", workflow: ""})
+
+    (problem,) = job_checks.list_schedule_problems(StackFile(top, "prod"))
+
+    assert says(problem, f"pic init --ci {forge} --only schedule")
 
 
 @pytest.mark.parametrize(
