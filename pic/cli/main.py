@@ -121,20 +121,20 @@ def format_epilog() -> str:
 def _suggest_equivalent_verb(argument: str) -> str:
     """Return advice for a user who typed another tool's verb; empty for any other argument."""
     pic = wording.get_renderer().program
-    match argument:
-        case "apply" | "deploy":
-            return f"To deploy, run {pic} up. To look first, run {pic} diff"
-        case "get" | "list" | "ls":
-            return f"To list the hosts, run {pic} status"
-        case "describe":
-            return f"To see the details of a host, run {pic} explain HOST"
-        case "delete":
-            return f"To remove a host, delete its Ingress and run {pic} up"
-        case "approve" | "accept" | "ack":
-            # In a project without a watcher, that verb names the command that works there.
-            return f"To approve a held change, run {pic} acknowledge DIGEST"
-        case _:
-            return ""
+    advice = {
+        ("apply", "deploy", "update"): f"To deploy, run {pic} up. To look first, run {pic} diff",
+        ("get", "list", "ls", "output"): f"To list the hosts, run {pic} status",
+        ("describe",): f"To see the details of a host, run {pic} explain HOST",
+        ("delete",): f"To remove a host, delete its Ingress and run {pic} up",
+        # In a project without a watcher, that verb names the command that works there.
+        ("approve", "accept", "ack"): f"To approve a held change, run {pic} acknowledge DIGEST",
+        ("refresh",): f"To see what was changed by hand, run {pic} drift",
+        ("new",): f"To create a project, run {pic} init",
+        ("about",): f"To check the tools and the stack, run {pic} doctor",
+        ("cancel",): f"If the stack is locked, see {pic} help state#locks",
+        ("config", "login", "logout", "stack", "whoami"): f"Run pulumi {argument} instead",
+    }
+    return next((text for verbs, text in advice.items() if argument in verbs), "")
 
 
 def _list_long_flags(verb: argparse.ArgumentParser) -> list[str]:

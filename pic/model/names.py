@@ -272,10 +272,16 @@ def _find_host_problem(host: str) -> str:
     if _is_address(host):
         return "it is an IP address, not a host name"
     if ":" in host:
-        return "it contains a colon; write it without a port"
+        return _describe_colon(host)
     if len(host) > 253:
         return "it is longer than 253 characters"
     return "" if has_host_syntax else _describe_syntax_problem(host)
+
+
+def _describe_colon(host: str) -> str:
+    if scheme := re.match(r"[a-z]{1,10}://", host):
+        return f"it is a URL; write only the host name, without {scheme[0]}"
+    return "it contains a colon; write it without a port"
 
 
 def _is_address(host: str) -> bool:

@@ -372,10 +372,11 @@ def _find_port(service: Service, wanted: int | str | None, protocol: str) -> Ser
 
 
 def _format_port(port: ServicePort) -> str:
-    """Return a port as a message lists it, such as `53/UDP dns`."""
+    """Return a port as a message lists it, such as `53/UDP (named dns)`."""
     protocol = "" if port.protocol == _TCP else f"/{port.protocol}"
-    name = "" if port.name == str(port.port) else port.name
-    return f"{port.port}{protocol} {name}".strip()
+    if not port.name or port.name == str(port.port):
+        return f"{port.port}{protocol}"
+    return f"{port.port}{protocol} (named {port.name})"
 
 
 def _find_pod_port(service: Service, port: ServicePort) -> int:

@@ -698,7 +698,7 @@ def _describe_look_alike(alike: LookAlike) -> str:
     if lacks_prefix:
         message = f"the annotation {key} lacks pic's prefix; did you mean {right_key}?"
     if alike.is_label:
-        message = f"label {key} has no effect. Write it as the annotation {right_key}."
+        message = f"{key} is a label. Write it as the annotation {right_key}."
     if _is_risky_typo(alike):
         return f"{message} Until then {HOLDS}"
     if alike.name not in PROTECTING or not _may_mean_on(alike):

@@ -40,6 +40,8 @@ def test_the_version_is_printed(capsys: Capture) -> None:
         ("help HostConflct", ["HostConflct", "HostConflict"]),
         ("help up", ["pic up --help"]),
         ("help ../README", ["../README", "pic help"]),
+        ("refresh --yes", ["refresh", "pic drift"]),
+        ("stack ls", ["pulumi stack"]),
     ],
 )
 def test_a_typo_names_the_nearest_word(capsys: Capture, line: str, facts: list[str]) -> None:
