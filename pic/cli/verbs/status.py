@@ -41,10 +41,12 @@ def add(verbs: common.Verbs) -> None:
         " backends are down. With the Integration API, pic shows the access that is in force, even"
         " if it was set in Pangolin's dashboard. With an operator, pic shows the access that it"
         " asked for, and does not check it.\n\n"
-        "The command exits with code 0 if all hosts are ready, and with code 5 if a target cannot"
+        "The command exits with code 0 if it finds no problem, and with code 5 if a target cannot"
         " be read or the watcher's status is out of date. It exits with code 6 if something needs"
-        " attention, such as a pending host, a protection that is not in force, or a failed"
-        " --probe. The last line then says why.",
+        " attention, such as a pending host, a protection that is not in force, a host that is"
+        " refused for a missing Service, or a failed --probe. The last line then says why.\n\n"
+        "In a project, pic also says if the guard would refuse the next run. That alone does not"
+        " change the exit code. A script finds it under nextRunRefused in the JSON.",
         f"  {pic} status --stack prod\n"
         f"  {pic} status --stack prod --wait 300    wait up to five minutes for all hosts\n"
         f"  {pic} status --stack prod --namespace shop --access public    list its public hosts\n"
