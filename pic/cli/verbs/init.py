@@ -83,8 +83,11 @@ def add(verbs: common.Verbs) -> None:
         "You can repeat the command. It keeps your files, and stores the settings of its flags,"
         " including --config, in stacks/Pulumi.NAME.yaml.\n\n"
         "In a script, pic asks nothing. For the settings that it proposes at a terminal, add"
-        " --config autoApprove=explicit and --config foreignProtection=hold. pic exits with code 5"
-        " if a check fails, but with code 0 if only the API key is still missing.",
+        " --config autoApprove=explicit and --config foreignProtection=hold.\n\n"
+        "pic exits with code 5 if it cannot use the cluster or Pangolin. Code 0 does not mean that"
+        " the stack is ready, because a script may add the API key, the operator's tunnel or a"
+        " working Pi-hole later. pic then says what is left to do. To check a stack in a script,"
+        f" run {pic} doctor.",
         f"  {pic} init\n"
         f"  {pic} init --pangolin-url https://api.example.com --pangolin-org home\n"
         f"  {pic} init --ci github --only schedule --job-kubeconfig ~/pic.kubeconfig\n"
