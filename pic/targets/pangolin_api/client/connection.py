@@ -121,7 +121,12 @@ def read_api_key(environment: Mapping[str, str]) -> str:
         problem = f"pic cannot read the API key. {error}. The key itself belongs in {place}"
         raise PangolinError(problem, kind=FailureClass.AUTH) from error
     if not key:
-        step = f"Export your key as {KEY}" if place == KEY else "Put your key there"
+        step = "Put your key there"
+        if place == KEY:
+            step = (
+                f"Export your key as {KEY}, or name its file in {KEY}_FILE. pic takes no key from"
+                " Pulumi's config"
+            )
         raise PangolinError(
             f"{place} is not set. {step}. You can create a key {where}", kind=FailureClass.AUTH
         )
