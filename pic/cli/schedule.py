@@ -4,7 +4,6 @@ Written workflows start this module by its name, so its name and flags must keep
 """
 
 import argparse
-import hashlib
 import os
 import sys
 import tempfile
@@ -15,7 +14,7 @@ from pathlib import Path
 from pic.backend import location, stores
 from pic.cli import common, main
 from pic.cluster import listing
-from pic.cluster.stored_state import StoredState
+from pic.cluster.stored_state import StoredState, make_state_name
 from pic.core import private_folder, runner_commands, wording
 from pic.core.errors import PicError, SettingsError
 from pic.run import stack_config
@@ -107,10 +106,8 @@ def _connect_to_stored_state(
     stack: str, namespace: str, environment: MutableMapping[str, str]
 ) -> StoredState:
     settings = stack_config.load(Path.cwd(), stack, (), environment).settings
-    # Two stacks may share a name, and not every name of a stack is valid for a ConfigMap.
-    digest = hashlib.sha256(f"{shorten_stack_name(stack)}/{settings.stack_id}".encode()).hexdigest()
     transport = listing.connect(settings, environment)
-    return StoredState(transport, namespace, f"pic-state-{digest[:12]}")
+    return StoredState(transport, namespace, make_state_name(stack, settings.stack_id))
 
 
 @contextmanager

@@ -1,6 +1,7 @@
 """Keeps Pulumi's checkpoint in a ConfigMap, for jobs whose disk is thrown away."""
 
 import base64
+import hashlib
 import lzma
 from dataclasses import dataclass
 
@@ -8,19 +9,35 @@ from pic.cluster.listing import CORE, StatusError, Transport
 from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.core.json_values import as_map, as_str
+from pic.settings.stack_file import shorten_stack_name
 
 # The bytes that Kubernetes allows for the values of a ConfigMap.
 LARGEST = 2**20
 _KEY = "checkpoint.json.xz"
 
 
+def make_state_name(stack: str, stack_id: str) -> str:
+    """Return the name of the ConfigMap with a stack's state."""
+    # Two stacks may share a name, and not every name of a stack is valid for a ConfigMap.
+    digest = hashlib.sha256(f"{shorten_stack_name(stack)}/{stack_id}".encode()).hexdigest()
+    return f"pic-state-{digest[:12]}"
+
+
 @dataclass(frozen=True, slots=True)
 class StoredState:
-    """The ConfigMap of one stack. It has no label of the stack, which would make it a register."""
+    """The ConfigMap of one stack. It has no label of the stack, which would make it a register.
+
+    Attributes:
+        advice: What to do if the cluster refuses a request.
+    """
 
     transport: Transport
     namespace: str
     name: str
+    advice: str = (
+        "Check the job's --state-namespace, and that its account may get, create and patch"
+        " ConfigMaps there"
+    )
 
     def __str__(self) -> str:
         return f"ConfigMap {self.namespace}/{self.name}"
@@ -74,7 +91,4 @@ class StoredState:
             raise self._make_refusal_error("save", error) from error
 
     def _make_refusal_error(self, action: str, error: StatusError) -> ClusterError:
-        return ClusterError(
-            f"cannot {action} the state in {self}: {error}. Check the job's --state-namespace, and"
-            " that its account may get, create and patch ConfigMaps there"
-        )
+        return ClusterError(f"cannot {action} the state in {self}: {error}. {self.advice}")

@@ -260,7 +260,7 @@ def _with_gaps(
 def _find_untracked_objects(
     state: StackState, objects: Sequence[LiveResource], memory: Memory
 ) -> Iterator[DriftedObject]:
-    """Yield the hosts that the state lacks, as after its loss, or if a job has its own state."""
+    """Yield the hosts that the state lacks, as after its loss or a deployment with another one."""
     known = state.identities
     for live in Inventory(objects, memory).ours:
         if live.identity not in known:

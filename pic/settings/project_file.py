@@ -67,13 +67,20 @@ def find_schedule(root: Path, stack: str) -> type[wording.Schedule] | None:
 
     With a shared state backend, users may deploy from their own machines too.
     """
+    path, _ = read_schedule_with_own_state(root, stack)
+    if not path:
+        return None
+    return wording.GitLabSchedule if path.endswith(workflows.GITLAB_SUFFIX) else wording.Schedule
+
+
+def read_schedule_with_own_state(root: Path, stack: str) -> tuple[str, str]:
+    """Return the path and the text of a stack's schedule; empty unless it has its own state."""
     location = repository.locate(root)
     name = workflows.choose_name(location, workflows.SCHEDULE, stack)
     for path, text in workflows.read_files(location.top, workflows.SCHEDULE, name):
-        if "--state-namespace=" in text:
-            is_gitlab = path.endswith(workflows.GITLAB_SUFFIX)
-            return wording.GitLabSchedule if is_gitlab else wording.Schedule
-    return None
+        if workflows.has_own_state(text):
+            return path, text
+    return "", ""
 
 
 def asks_for_refresh(root: Path) -> bool:

@@ -22,6 +22,9 @@ _NAMED_PATH = re.compile(
 _WRITTEN_FOLDER = re.compile(
     r'(?:\{working-directory:| script:\s+- cd|--settings) "\./(.+?)(?:/stacks/Pulumi\..+?)?"'
 )
+_STATE_NAMESPACE = re.compile(
+    r"""^[^#\n]*--state-namespace[=\s][\s\\]*["']?([a-z0-9-]+(?![\w$-]))?""", re.MULTILINE
+)
 
 
 def read_files(top: Path, part: str, name: str) -> Iterator[tuple[str, str]]:
@@ -49,6 +52,19 @@ def find_project(top: Path, text: str, stack: str) -> Path:
     # The folder that pic has written also counts after the project has left it.
     written = _WRITTEN_FOLDER.search(text)
     return top / written[1] if written else top
+
+
+def has_own_state(text: str) -> bool:
+    """Say whether the text of a schedule keeps the state in a ConfigMap."""
+    return bool(_STATE_NAMESPACE.search(text))
+
+
+def find_state_namespace(text: str) -> str:
+    """Return the namespace of a schedule's state; empty if it has none, or a variable names it."""
+    found = _STATE_NAMESPACE.search(text)
+    if not found:
+        return ""
+    return found[1] or ""
 
 
 def choose_name(location: Location, part: str, stack: str) -> str:

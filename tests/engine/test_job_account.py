@@ -37,6 +37,10 @@ class Job:
     def run(self, expected_code=0):
         return self._run_module(self.command.split(), expected_code, KUBECONFIG_WRITE=self.secret)
 
+    def check_drift(self, expected_code=0):
+        words = ["pic", "drift", "--expect-no-changes"]
+        return self._run_module(words, expected_code, KUBECONFIG=str(self.plane.kubeconfig))
+
     def _run_module(self, words, expected_code, **variables):
         command = [sys.executable, "-m", *words]
         given = {**self.environment, "PANGOLIN_API_KEY": self.pangolin.key, **variables}
@@ -77,8 +81,10 @@ def test_the_job_fails_while_a_rule_from_the_dashboard_skips_a_login(job):
     login = "pangolin.ingress.k8s.io/sso=true"
     job.plane.kubectl("annotate", "ingress", "hello", "--namespace=one-host", login)
     job.run()
+    assert "pic-state-" in job.check_drift()
 
     with allow_path(job.pangolin, HOST):
+        assert "allow path /*" in job.check_drift(expected_code=7)
         log = job.run(expected_code=6)
         assert (job.pangolin.reach(HOST), HOST in log, "allow path /*" in log) == (
             "open",

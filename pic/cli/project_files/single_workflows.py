@@ -45,7 +45,6 @@ _CREDENTIALS = {
 _PLAIN_REQUIREMENT = re.compile(r"[\w-]+ @ [\w+:/@.%~#=\[\]-]+")
 
 _SECRET = re.compile(r"\{\{ *secrets\.(\w+)")
-_STATE_NAMESPACE = re.compile(r"""^[^#\n]*--state-namespace[= ]["']?([a-z0-9-]+)""", re.MULTILINE)
 
 
 def find_reviewed_project(folder: Path, stack: str) -> Path:
@@ -287,14 +286,14 @@ def check_schedules(
 def _check_state_namespace(
     root: Path, text: str, settings: Settings, environment: Mapping[str, str]
 ) -> Iterator[str]:
-    found = _STATE_NAMESPACE.search(text)
-    if not found:
+    namespace = workflows.find_state_namespace(text)
+    if not namespace:
         return
-    keeps = f"The job keeps its state in the namespace {found[1]}"
+    keeps = f"The job keeps its state in the namespace {namespace}"
     register = choose_register_namespace(settings)
     if _find_shared_backend(root, environment):
         yield f"{keeps}, but this project uses a shared state backend."
-    elif register not in ("", found[1]):
+    elif register not in ("", namespace):
         yield f"{keeps}, but {wording.name_setting('registerNamespace')} is {register}."
         yield (
             f"If the stack has hosts, deploy once before you renew, so that pic moves the register"
@@ -318,10 +317,9 @@ def _read_schedule(root: Path, name: str, forge: str) -> str:
 
 def read_state_namespace(root: Path, stack: str, forge: str) -> str:
     """Return where the written schedule keeps its state; empty if it uses a shared backend."""
-    found = _STATE_NAMESPACE.search(
+    return workflows.find_state_namespace(
         _read_schedule(root, _choose_name(root, stack, SCHEDULE), forge)
     )
-    return found[1] if found else ""
 
 
 def describe_kubeconfig_secret(root: Path, stack: str, forge: str) -> str:

@@ -4,7 +4,7 @@ import argparse
 from collections.abc import Mapping
 
 from pic.cli import common
-from pic.cli.deploy import deploying
+from pic.cli.deploy import deploying, job_state
 from pic.core import wording
 from pic.core.text import format_json
 from pic.engine import drift
@@ -22,6 +22,7 @@ def add(verbs: common.Verbs) -> None:
         "Compare the live hosts and DNS records with the last deployment, and show what was"
         " changed, deleted or added by hand. This command changes nothing. To compare the live"
         f" hosts with your Ingresses instead, run {pic} diff.\n\n"
+        "If a scheduled job keeps its own state, pic compares with the job's last deployment.\n\n"
         "The command exits with code 5 if a target such as Pi-hole does not answer. It exits with"
         " code 7 if a host may admit someone whom the last deployment refused, for example because"
         " a login was removed in Pangolin's dashboard, or a rule from there skips it.",
@@ -40,7 +41,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     engine, context = deploying.read_and_plan(
         options, environment, read_options=ReadOptions(ReadMode.COMPARE), deploys=False
     )
-    state = engine.read_state()
+    state = job_state.read_job_state(options, engine.stack, context) or engine.read_state()
     context = drift.read_unmarked_resources(state, context)
     drifted = drift.find(state, context)
     if options.output == "json":
