@@ -33,6 +33,7 @@ nav:
       - pulumi-up.md
       - run-on-a-schedule.md
       - review-a-pull-request.md
+      - run-as-a-team.md
       - install-with-helm.md
   - Expose:
       - access.md

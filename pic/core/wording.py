@@ -282,6 +282,17 @@ def name_local_deployer() -> str:
     return f"{_renderer.program} up" if _renderer.is_scheduled else name_deployer()
 
 
+def describe_second_state(environment: Mapping[str, str]) -> str:
+    """Return the warning for a deployment beside a job that has its own state; else empty."""
+    if not _renderer.is_scheduled or environment.get(SCHEDULE_VARIABLE):
+        return ""
+    return (
+        "a scheduled job deploys this stack. This run shares neither the job's state nor its"
+        " lock. It may set each password again, which signs visitors out. Deploy through the"
+        f" scheduled job instead, or share a state backend ({format_command('help')} run-as-a-team)"
+    )
+
+
 def advise_approval(digest: str) -> str:
     """Return the text that approves a digest, such as `pic up --acknowledge DIGEST`."""
     return _renderer.advise_approval(digest)

@@ -12,7 +12,13 @@ from pic.core import wording
 # A test compares this with the navigation in mkdocs.yml, which is not installed with pic.
 NAVIGATION: Mapping[str, Sequence[str]] = {
     "Start": ("tutorial", "install", "pangolin-api", "concepts"),
-    "Run": ("pulumi-up", "run-on-a-schedule", "review-a-pull-request", "install-with-helm"),
+    "Run": (
+        "pulumi-up",
+        "run-on-a-schedule",
+        "review-a-pull-request",
+        "run-as-a-team",
+        "install-with-helm",
+    ),
     "Expose": (
         "access",
         "routing",

@@ -107,13 +107,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError(
             ["--probe needs --wait SECONDS: a proxy knows a new host after seconds"]
         )
-    if wording.get_renderer().is_scheduled and not environment.get(wording.SCHEDULE_VARIABLE):
-        logs.log(
-            logs.WARN,
-            "a scheduled job deploys this stack. This run shares neither the job's state nor its"
-            " lock. It may set each password again, which signs visitors out. Deploy through the"
-            f" scheduled job instead ({wording.format_command('help')} run-on-a-schedule)",
-        )
+    if warning := wording.describe_second_state(environment):
+        logs.log(logs.WARN, warning)
     record = RunOutcome()
     code = 0
     error: PicError | None = None
