@@ -103,6 +103,7 @@ def run(
         if environment.get(RELEASE) == "1" or operation == "destroy":
             _prepare_destroy(config, transport, hooks, environment, new_engine)
         else:
+            _warn_of_second_state(operation, environment)
             context = _read_and_plan_for_refresh(config, transport, environment)
             if operation == "up" and pulumi.runtime.is_dry_run():
                 # After its preview, the update would refresh here first, and empty the state.
@@ -120,6 +121,13 @@ def run(
                 engine_log.warn(f"{failure.host}: {failure.message}")
     except PicError as error:
         raise engine_log.make_error(str(error)) from error
+
+
+def _warn_of_second_state(operation: str, environment: Mapping[str, str]) -> None:
+    # The preview of `pulumi up` warns too, so that the warning stands above the question.
+    warning = wording.describe_second_state(environment)
+    if warning and operation not in ("preview", "refresh"):
+        engine_log.warn(warning)
 
 
 def _build_checks(
