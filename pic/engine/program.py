@@ -103,11 +103,9 @@ def run(
         if environment.get(RELEASE) == "1" or operation == "destroy":
             _prepare_destroy(config, transport, hooks, environment, new_engine)
         else:
+            _check_cluster_first(transport, config.settings, operation)
             _warn_of_second_state(operation, environment)
             context = _read_and_plan_for_refresh(config, transport, environment)
-            if operation == "up" and pulumi.runtime.is_dry_run():
-                # After its preview, the update would refresh here first, and empty the state.
-                guard.check_cluster(context.snapshot.cluster_id, config.settings)
             if not pulumi.runtime.is_dry_run():
                 context = pending_deletions.wait_and_replan(
                     context, environment, Clock(engine_log.info)
@@ -128,6 +126,24 @@ def _warn_of_second_state(operation: str, environment: Mapping[str, str]) -> Non
     warning = wording.describe_second_state(environment)
     if warning and operation not in ("preview", "refresh"):
         engine_log.warn(warning)
+
+
+def _check_cluster_first(transport: Transport, settings: Settings, operation: str) -> None:
+    """Name a wrong cluster before its symptoms, such as a missing CRD or hosts to remove.
+
+    Raises:
+        RefusedError: This is another cluster, and the command is not known to be `pulumi preview`.
+    """
+    cluster_id = listing.read_cluster_id(transport, settings)
+    if operation != "preview":
+        # The preview of an update must fail too, or its refresh would then empty the state.
+        guard.check_cluster(cluster_id, settings)
+    elif cluster_id != settings.cluster_id:
+        engine_log.warn(
+            f"This preview reads the wrong cluster, {cluster_id}. The stack belongs to"
+            f" {settings.cluster_id} ({wording.name_setting('clusterId')}). Check"
+            f" {wording.name_setting('context')} and KUBECONFIG before you act on anything below."
+        )
 
 
 def _build_checks(

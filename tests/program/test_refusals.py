@@ -6,6 +6,7 @@ from pathlib import Path
 import pulumi
 import pytest
 
+from pic.backend import processes
 from pic.cluster.listing import CRD, IDENTITY, NETWORKING
 from pic.engine import program
 from pic.report.plans.text import SHOWN_NOTICES
@@ -20,6 +21,7 @@ from tests.support.api import (
     mistyped,
 )
 from tests.support.engine import HOOKS
+from tests.support.facts import mentions
 from tests.support.programs import BOUND, RunProgram, StateEngine
 from tests.support.wording import says
 
@@ -96,6 +98,30 @@ def test_a_run_against_another_cluster_is_refused(run: RunProgram) -> None:
 
     assert says(registered.error, CLUSTER, "22222222-2222-3333-4444-555555555555")
     assert registered.resources == []
+
+
+@pytest.mark.parametrize("preview", [False, True])
+@pytest.mark.parametrize("words", [("up",), ("refresh",), ("destroy",), None])
+def test_another_cluster_is_refused_before_anything_else(api, run, monkeypatch, words, preview):
+    monkeypatch.setattr(processes, "read_cli_arguments", lambda: words)
+
+    registered = run({"pic:clusterId": "another"}, preview=preview)
+
+    assert mentions(str(registered.error), CLUSTER, "another", "pic:clusterId")
+    assert (registered.log, registered.plans, registered.resources) == ([], [], [])
+    assert [request.path for request in api.requests] == [IDENTITY]
+
+
+def test_a_known_preview_warns_of_another_cluster_first(api, run, monkeypatch):
+    fill_cluster(api, [ingress("web", "a.example.com")])
+    monkeypatch.setattr(processes, "read_cli_arguments", lambda: ("preview",))
+
+    registered = run({"pic:clusterId": "another"}, preview=True)
+
+    level, first = registered.log[0]
+    assert (registered.error, level) == (None, "WARNING")
+    assert says(first, CLUSTER, "another", "pic:context", "KUBECONFIG")
+    assert run(preview=True).log == []
 
 
 # Wrong settings and unreadable clusters.
