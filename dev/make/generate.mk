@@ -11,11 +11,11 @@ docs: setup ## Writes the generated pages and files
 pictures: setup ## Draws the pictures of the manual; needs Chromium
 	@$(PY) -m dev.manual.pictures
 
-# The platform is named, so that every machine writes the same files.
+# Each command names its platforms, so that every machine writes the same files. The lock for users has all, because macOS needs psutil.
 lock: COMPILE = $(VENV)/bin/uv pip compile --quiet --no-strip-extras --generate-hashes --no-header --no-annotate \
-  --python-version 3.11 --python-platform linux \
+  --python-version 3.11 \
   --exclude-newer "$$($(PY) -c 'import time; print(time.strftime("%Y-%m-%d", time.gmtime(time.time() - 7 * 86400)))')"
 lock: setup ## Compiles the lock files
-	@for out in requirements.txt "requirements-dev.txt --extra dev"; do \
+	@for out in "requirements.txt --universal" "requirements-dev.txt --extra dev --python-platform linux"; do \
 	  $(COMPILE) --constraint dev/constraints.txt pyproject.toml --output-file $$out || exit; done
-	@$(COMPILE) dev/releasing/publishing.in --output-file dev/releasing/publishing.txt
+	@$(COMPILE) --python-platform linux dev/releasing/publishing.in --output-file dev/releasing/publishing.txt

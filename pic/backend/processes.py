@@ -7,6 +7,7 @@ the boot, which no change of the time changes. Only Linux tells these (see proc(
 
 import os
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum
 from pathlib import Path
@@ -86,7 +87,11 @@ def is_cli(pid: int, proc: Path = PROC) -> bool:
         name = (proc / str(pid) / "comm").read_text(errors="replace")
     except OSError:
         return False
-    return _CLI in name and _LANGUAGE_HOST not in name and read_start_ticks(pid, proc) is not None
+    return _is_cli_name(name) and read_start_ticks(pid, proc) is not None
+
+
+def _is_cli_name(name: str) -> bool:
+    return _CLI in name and _LANGUAGE_HOST not in name
 
 
 def find_parent_cli(pid: int, proc: Path = PROC) -> int:
@@ -112,11 +117,23 @@ def read_cli_arguments() -> Sequence[str] | None:
     They are unknown if the system hides them, if the CLI has another name, and if the program has
     started the CLI itself, through the Automation API.
     """
-    return (
-        None
-        if identify_machine() is None
-        else read_arguments(find_parent_cli(os.getppid())) or None
-    )
+    if identify_machine() is None:
+        return _read_cli_arguments_without_proc()
+    return read_arguments(find_parent_cli(os.getppid())) or None
+
+
+def _read_cli_arguments_without_proc() -> Sequence[str] | None:
+    try:
+        import psutil  # noqa: PLC0415 - only macOS installs it, and an older project may lack it
+    except ImportError:
+        return None
+    with suppress(psutil.Error, OSError):
+        process = psutil.Process().parent()
+        while process is not None:
+            if _is_cli_name(process.name()):
+                return tuple(process.cmdline()[1:]) or None
+            process = process.parent()
+    return None
 
 
 def is_targeted_update(arguments: Sequence[str]) -> bool:

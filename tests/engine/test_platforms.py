@@ -61,9 +61,8 @@ def test_on_macos_a_watcher_takes_over_from_a_plain_pulumi_up_and_stops(mac: Sta
 
     updates = mac.updates
     with watching(mac, "--leader-elect", "--lease-namespace", mac.name) as watcher:
-        # Without /proc, pic cannot know that the plain run has skipped no step.
         watcher.wait_for_runs(1)
-        assert mac.updates - updates
+        assert mac.updates == updates
         assert watcher.outcomes.keys() == {"unchanged"}
         assert watcher.terminate() == 0
 

@@ -6,6 +6,7 @@ The kernel stays that of Linux: this shows which names and files a program uses,
 
 import errno
 import importlib
+import inspect
 import json
 import os
 import runpy
@@ -16,7 +17,9 @@ import subprocess
 import sys
 import sysconfig
 import tempfile
+import traceback
 from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -31,6 +34,9 @@ def pretend() -> None:
     facts = json.loads(Path(__file__).with_name("facts.json").read_text())
     for name in LOADED_FIRST:
         importlib.import_module(name)
+    # So does psutil, which not every environment has.
+    with suppress(ImportError):
+        importlib.import_module("psutil")
     sysconfig.get_config_vars()
     # Windows makes a pair without AF_UNIX, which Linux cannot.
     vars(socket).update(socketpair=partial(socket.socketpair, socket.AF_UNIX))
@@ -66,8 +72,15 @@ def _audit(event: str, arguments: tuple[object, ...]) -> None:
 
 
 def _refuse_proc(path: object) -> None:
-    if isinstance(path, str | bytes | Path) and f"{os.fsdecode(path)}/".startswith("/proc/"):
+    is_proc = isinstance(path, str | bytes | Path) and f"{os.fsdecode(path)}/".startswith("/proc/")
+    if is_proc and not _is_called_by_psutil():
         raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path)
+
+
+def _is_called_by_psutil() -> bool:
+    """Its code for Linux needs /proc, and stands in for the system calls that it makes on macOS."""
+    frames = traceback.walk_stack(inspect.currentframe())
+    return any(frame.f_globals.get("__package__") == "psutil" for frame, _ in frames)
 
 
 def _without_proc(function: Callable[..., object]) -> Callable[..., object]:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from dev.harness.workspace import ROOT
 from pic.backend import processes
 from pic.backend.processes import Machine, Process, ProcessState
 from tests.support.machine import FakeMachine
@@ -102,3 +103,36 @@ def test_a_cli_that_is_not_found_has_an_unknown_command_line(monkeypatch) -> Non
     monkeypatch.setattr(processes, "is_cli", lambda *_: False)
 
     assert processes.read_cli_arguments() is None
+
+
+DENIED = """
+import psutil
+def deny(process): raise psutil.AccessDenied(process.pid)
+psutil.Process.cmdline = deny
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("cli", "preparation", "expected"),
+    [
+        ("pulumi", "", ("up", "-m", "two words")),
+        ("renamed", "", None),
+        ("pulumi", "import sys; sys.modules['psutil'] = None", None),
+        ("pulumi", DENIED, None),
+    ],
+    ids=["known", "renamed", "without psutil", "denied"],
+)
+def test_on_macos_psutil_tells_the_command_line(macos, tmp_path, cli, preparation, expected):
+    # Shells play the CLI and its language host, so `up` is a script. `exit` keeps each one alive.
+    for name in (cli, "pulumi-language-python"):
+        (tmp_path / name).symlink_to("/bin/sh")
+    (tmp_path / "up").write_text("./pulumi-language-python host; exit")
+    (tmp_path / "host").write_text(f"PYTHONPATH='{ROOT}' '{macos.python}' program.py; exit")
+    (tmp_path / "program.py").write_text(
+        f"{preparation}\nfrom pic.backend import processes\nprint(processes.read_cli_arguments())"
+    )
+
+    command = [tmp_path / cli, "up", "-m", "two words"]
+
+    assert subprocess.check_output(command, cwd=tmp_path, text=True) == f"{expected}\n"
