@@ -61,7 +61,7 @@ def test_on_macos_a_watcher_takes_over_from_a_plain_pulumi_up_and_stops(mac: Sta
 
     updates = mac.updates
     with watching(mac, "--leader-elect", "--lease-namespace", mac.name) as watcher:
-        watcher.wait_for_runs(1)
+        until(lambda: watcher.outcomes, "the watcher has checked the stack", SECONDS)
         assert mac.updates == updates
         assert watcher.outcomes.keys() == {"unchanged"}
         assert watcher.terminate() == 0
