@@ -95,7 +95,8 @@ def _ways_to_run() -> Iterator[File | Command]:
     # A job's account would draw the register of the operator's example to the tutorial's.
     kinds = "sa,secret,role,rolebinding,clusterrole,clusterrolebinding"
     yield Command(f"kubectl delete {kinds} -A -l pic.ingress.k8s.io/job")
-    yield Command("kubectl delete ingress --all --all-namespaces && unset PULUMI_CONFIG_PASSPHRASE")
+    yield Command("kubectl delete ingress --all --all-namespaces")
+    yield Command("unset PULUMI_CONFIG_PASSPHRASE PULUMI_RUN_PROGRAM")
 
 
 def _read_guide(page: str) -> Iterator[File | Command]:
