@@ -1,7 +1,6 @@
 """Checks Pulumi.yaml, the environment of a run, a plain `pulumi up`, and the stack file."""
 
 import os
-import platform
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -86,10 +85,6 @@ def _check_project_file(context: DoctorContext) -> Iterator[Finding]:
     elif as_map(project.get("options"), "options").get("refresh") != "always":
         advice = "set it, so that a plain pulumi up repairs objects that were changed by hand"
         yield make_warning(name, f"{PROJECT_FILE} does not have options.refresh: always", advice)
-    elif platform.system() != "Linux" and not context.is_flag_set("PULUMI_RUN_PROGRAM"):
-        # Only Linux shows the program the command line of the CLI, and so its operation.
-        advice = "outside Linux, a plain pulumi up needs --run-program or PULUMI_RUN_PROGRAM=true"
-        yield make_pass(name, f"{PROJECT_FILE} has options.refresh: always", advice)
     else:
         yield make_pass(name, f"{PROJECT_FILE} has options.refresh: always")
     if not reason:

@@ -131,13 +131,3 @@ def test_a_proxy_and_a_variable_that_skips_steps_are_named(checkout: FakeCheckou
     assert says(found["proxy"].remedy, "127.0.0.1", "no_proxy")
     assert says(found["options"].remedy, "unset PULUMI_OPTION_TARGET")
     assert (found["proxy"].is_failure, found["options"].is_failure) == (False, True)
-
-
-@pytest.mark.parametrize(("system", "advises"), [("Linux", False), ("Darwin", True)])
-def test_a_plain_up_needs_run_program_only_outside_linux(
-    checkout: FakeCheckout, monkeypatch: pytest.MonkeyPatch, system: str, *, advises: bool
-) -> None:
-    monkeypatch.setattr("platform.system", lambda: system)
-    checkout.write("Pulumi.yaml", REFRESH)
-
-    assert ("PULUMI_RUN_PROGRAM" in findings(checkout)["project"].remedy) is advises
