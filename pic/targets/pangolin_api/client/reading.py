@@ -99,7 +99,7 @@ class Reader:
     anew, so it sees what was written before.
 
     Attributes:
-        org_lists: The lists of the organisation that its `ResourceReader`s share.
+        org_lists: The lists of the organisation that its `CachingReader`s share.
         refusals: The routes that Pangolin has refused them, which they do not ask for again.
         kept: If given, it keeps their responses for later reads of the same resource, by its id.
     """
@@ -423,7 +423,7 @@ class Reader:
         )
 
     def _read_through_cache(self, _path: str, read: Callable[[], Row], /) -> Row:
-        """Return the result of `read`. Only a `ResourceReader` caches it, by its path."""
+        """Return the result of `read`. Only a `CachingReader` caches it, by its path."""
         return read()
 
     def _send_get(self, path: str, query: Mapping[str, str] | None = None) -> ApiResponse:
@@ -450,20 +450,16 @@ class Reader:
 
 
 @dataclass(frozen=True, slots=True)
-class ResourceReader(Reader):
+class CachingReader(Reader):
     """Reads one resource by as few requests as it can, and sends none twice.
 
+    The cache ignores queries, so a subclass must find the resources of a host without a search.
+
     Attributes:
-        row: The resource in the list.
         own: The responses about that resource.
     """
 
-    row: PublicResource = field(kw_only=True)
     own: Memo = field(kw_only=True, compare=False, repr=False)
-
-    def fetch_host_resources(self, host: str) -> tuple[PublicResource, ...]:
-        """Return the row if it has this host, without a search."""
-        return (self.row,) if self.row.host == host else ()
 
     def _fetch_access_list(
         self,
@@ -487,3 +483,18 @@ class ResourceReader(Reader):
         return self.refusals.send_unless_refused(
             path, partial(self.connection.send, "GET", path, query=query)
         )
+
+
+@dataclass(frozen=True, slots=True)
+class ResourceReader(CachingReader):
+    """Reads one resource whose row the caller has.
+
+    Attributes:
+        row: The resource in the list.
+    """
+
+    row: PublicResource = field(kw_only=True)
+
+    def fetch_host_resources(self, host: str) -> tuple[PublicResource, ...]:
+        """Return the row if it has this host, without a search."""
+        return (self.row,) if self.row.host == host else ()

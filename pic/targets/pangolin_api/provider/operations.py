@@ -39,6 +39,7 @@ from pic.targets.pangolin_api.client.model import (
     LiveBackend,
     Wanted,
 )
+from pic.targets.pangolin_api.client.refresh import Refresh
 from pic.targets.pangolin_api.client.removing import Removals
 from pic.targets.pangolin_api.provider import (
     access_inputs,
@@ -79,6 +80,12 @@ class SharedClient:
         client = self.client
         return self._memo.read_once("removals", lambda: Removals(client))
 
+    @property
+    def refresh(self) -> Refresh:
+        """The one `Refresh` object, which the reads of all resources in the state share."""
+        reader = self.client.reader
+        return self._memo.read_once("refresh", lambda: Refresh(reader))
+
 
 def _refuse_secret_read(credential: str, stamp: str) -> CredentialValue:
     """Fail in place of reading a Secret. This is the reader while `pic:readSecrets` is off."""
@@ -91,6 +98,16 @@ def _refuse_secret_read(credential: str, stamp: str) -> CredentialValue:
 def read_resource(client: Client, number: ResourceId, asked: Wanted | None = None) -> Live | None:
     """Read a public or a private resource; None if Pangolin does not have it."""
     return private.fetch_public_or_private(client.reader, number, asked)
+
+
+def read_for_engine(
+    link: SharedClient, number: ResourceId, asked: Wanted, state: Raw
+) -> Live | None:
+    """Read a resource for a refresh or, without a state, for an import; None if it is gone."""
+    if state:
+        return link.refresh.fetch_live(number, asked)
+    # An import may come long after the refresh has read its lists, and a write follows it.
+    return read_resource(link.client, number, asked)
 
 
 def read_state_from_list(link: SharedClient, number: ResourceId) -> Raw | None:

@@ -106,7 +106,7 @@ class PangolinProvider(sdk.Provider):
         unchanged = sdk.ReadResponse(request.resource_id, request.properties, request.inputs)
         try:
             live = await self._run_in_thread(
-                lambda link: operations.read_resource(link.client, number, asked)
+                lambda link: operations.read_for_engine(link, number, asked, state)
             )
         except (RejectedError, NoRouteError) as error:
             if not state:

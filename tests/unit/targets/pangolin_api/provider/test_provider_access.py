@@ -93,6 +93,17 @@ def test_what_is_as_asked_is_read_back_as_the_program_wrote_it(server: Pangolin)
     assert with_provider(server, act) == [given, "DIFF_NONE"]
 
 
+def test_a_refresh_takes_all_lists_from_the_policy(server: Pangolin) -> None:
+    state = created(server)
+    server.log.clear()
+
+    with_provider(server, lambda calls: calls.read("1", state, properties(FULL)))
+
+    paths = [str(entry).partition("?")[0] for entry in server.log]
+    routes = [path.partition("resource/1")[2] for path in paths if "resource/1" in path]
+    assert routes == ["", "/targets", "/policies", "/users"]
+
+
 def test_what_the_dashboard_changed_is_read_and_repaired(server: Pangolin) -> None:
     state, given, edit = created(server), properties(FULL), Caller(server)
     edit("POST", "/resource/1", {"setHostHeader": "x.example.com", "emailWhitelistEnabled": False})
