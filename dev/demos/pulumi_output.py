@@ -3,6 +3,8 @@
 import re
 import textwrap
 
+from pic.report.plans.engine_plan import OWN_RECORDS
+
 # A finished step of a host. The rows of the preview say "create", and those under way "creating".
 _HOST_ROW = re.compile(
     r"^ [-+~]+ +\S+:(?:Public|Pangolin)Resource (\S+) (created|updated|deleted|replaced)\b.*",
@@ -24,4 +26,5 @@ def find_pic_message(output: str) -> str:
     messages = _DIAGNOSTICS.findall(output)
     if not messages:
         return ""
-    return textwrap.dedent(messages[-1]).strip()
+    # The demo shows no rows of ConfigMaps, so it leaves out the line that explains them.
+    return re.sub(rf"\n*{re.escape(OWN_RECORDS)}", "", textwrap.dedent(messages[-1])).strip()

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from pic.report.plans.engine_plan import PLANNED, REFUSED
+from pic.report.plans.engine_plan import OWN_RECORDS, PLANNED, REFUSED
 
 QUIET = ("refresh", "same", "read")
 # No run lists the register, nor does an answer.
@@ -51,6 +51,7 @@ def answer(code: int, printed: str, errors: str) -> Answer:
     """Parse the output of `pulumi … --json`, which has one event per line."""
     events = [json.loads(line) for line in printed.splitlines() if line.startswith('{"sequence"')]
     warnings, remarks = (dict.fromkeys(_messages(events, it)) for it in ("warning", "info"))
+    remarks.pop(OWN_RECORDS, None)  # It explains steps that an answer does not list.
     plans = tuple(it for it in (*warnings, *remarks) if it.startswith((PLANNED, REFUSED)))
     return Answer(
         code,

@@ -6,8 +6,14 @@ import pytest
 
 from pic.backend import processes
 from pic.report.layout import blocks
-from pic.report.plans.engine_plan import OF_WHOLE_RUN, PLANNED, REFUSED
-from tests.support.api import deselected_ingress, fill_cluster, ingress, live_object
+from pic.report.plans.engine_plan import OF_WHOLE_RUN, OWN_RECORDS, PLANNED, REFUSED
+from tests.support.api import (
+    REGISTER,
+    deselected_ingress,
+    fill_cluster,
+    ingress,
+    live_object,
+)
 from tests.support.wording import says
 
 A, B, Z = "a.example.com", "b.example.com", "z.example.com"
@@ -21,13 +27,22 @@ def test_a_public_host_comes_before_one_with_a_login(api, run, preview):
 
     assert level == "INFO"
     assert re.findall(r"\+ (\S+) +(\w+)", plan) == [(B, "PUBLIC"), (A, "login")]
-    assert says(plan, PLANNED, "2 to add")
+    assert says(plan, PLANNED, "2 to add", OWN_RECORDS)
 
 
 def test_a_run_without_changes_is_silent(api, run):
     fill_cluster(api, [])
 
     assert run().plans == []
+
+
+def test_a_change_of_the_register_alone_is_explained(api, run):
+    fill_cluster(api, [ingress("web", A)])
+    [host] = [resource["object"] for resource in run().resources if resource["name"] == A]
+    fill_cluster(api, [ingress("web", A)], host)
+    api.set_objects(REGISTER)
+
+    assert run(preview=True).plans == [("INFO", OWN_RECORDS)]
 
 
 @pytest.mark.parametrize("operation", ["refresh", "destroy"])

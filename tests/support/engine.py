@@ -155,7 +155,8 @@ class _Log(logging.Handler):
 
 def keep_message(result, record):
     """Add a block of changes to the `plans` of a result, and any other message to its `log`."""
-    is_plan = record.getMessage().startswith((engine_plan.PLANNED, engine_plan.REFUSED))
+    starts = (engine_plan.PLANNED, engine_plan.REFUSED, engine_plan.OWN_RECORDS)
+    is_plan = record.getMessage().startswith(starts)
     kept = result.plans if is_plan else result.log
     kept.append((record.levelname, record.getMessage()))
 

@@ -13,11 +13,14 @@ from pic.report.plans.review import Review
 PLANNED = "Planned changes"
 REFUSED = "Refused changes, which pic does not deploy"
 _RENAMED = "Pulumi lists the old name of a renamed host as deleted. Its resource in Pangolin stays."
+OWN_RECORDS = "Any changed ConfigMaps with `register` in their names are pic's own records."
 OF_WHOLE_RUN = "This plan is for a pulumi up without --target or --exclude."
 
 
 def render(review: Review, title: str, *, may_skip: bool = False, details: bool = True) -> str:
-    """Return a block for each host and DNS record that changes, and the counts; empty without any.
+    """Return a block for each host and DNS record that changes, and the counts.
+
+    Without any, the text is empty, or only explains Pulumi's steps for the register.
 
     Args:
         review: What would change.
@@ -27,7 +30,7 @@ def render(review: Review, title: str, *, may_skip: bool = False, details: bool 
     """
     listed = change_blocks.ChangeBlocks(review.changes).build_blocks()
     if not listed:
-        return ""
+        return OWN_RECORDS if review.changes.register else ""
     losing = {host for host, losses in review.changes.deletion_losses.items() if losses}
     shown = list(_limit_blocks_per_kind(listed, losing))
     if not details:
@@ -42,6 +45,8 @@ def render(review: Review, title: str, *, may_skip: bool = False, details: bool 
     if review.is_still_served:
         parts.append(text.render_warnings((), still_served=True))
     parts.append(summary.format_totals(review))
+    if review.changes.register:
+        parts.append(OWN_RECORDS)
     if any(update.live.former_host for update in review.changes.rewritten):
         parts.append(_RENAMED)
     if may_skip:
