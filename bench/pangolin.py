@@ -82,7 +82,7 @@ class Site:
     ) -> None:
         """Let there be one Ingress for each host, with a target for each path."""
         self.plane.kubectl("delete", "--raw", INGRESSES)
-        items = [_ingress(number, paths, annotations or {}) for number in range(count)]
+        items = [build_ingress(number, paths, annotations or {}) for number in range(count)]
         self.plane.kubectl(
             *("apply", "--server-side", "--filename=-"),
             input=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}),
@@ -131,9 +131,10 @@ class Site:
         return len(list(self.project.state.rglob("*.history.json")))
 
 
-def _ingress(
-    number: int, paths: Sequence[str], annotations: Mapping[str, str]
+def build_ingress(
+    number: int, paths: Sequence[str], annotations: Mapping[str, str], domain: str = DOMAIN
 ) -> Mapping[str, object]:
+    """Return the Ingress of one host, with another Service for each path."""
     backends = [
         {
             "path": path,
@@ -142,7 +143,7 @@ def _ingress(
         }
         for path, service in zip(paths, SERVICES, strict=False)
     ]
-    rule = {"host": f"app-{number}.{DOMAIN}", "http": {"paths": backends}}
+    rule = {"host": f"app-{number}.{domain}", "http": {"paths": backends}}
     return {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "Ingress",
@@ -169,6 +170,14 @@ def measure(site: Site, hosts: int, removed: int) -> dict[str, Run]:
     return runs
 
 
+def create_services(plane: ControlPlane) -> None:
+    """Create the namespace of the Ingresses, and the Services that they lead to."""
+    plane.kubectl("create", "namespace", NAMESPACE)
+    for name in SERVICES:
+        words = ("create", "service", "clusterip", name, "--tcp=80:80")
+        plane.kubectl(*words, "--namespace", NAMESPACE)
+
+
 @contextmanager
 def open_site(tools: Toolchain) -> Iterator[Site]:
     """Start everything; it ends with the block."""
@@ -177,10 +186,7 @@ def open_site(tools: Toolchain) -> Iterator[Site]:
         Pangolin(pace=MEASURED) as pangolin,
         workspace(tools, plane.kubeconfig, PANGOLIN_API_KEY=pangolin.key) as project,
     ):
-        plane.kubectl("create", "namespace", NAMESPACE)
-        for name in SERVICES:
-            words = ("create", "service", "clusterip", name, "--tcp=80:80")
-            plane.kubectl(*words, "--namespace", NAMESPACE)
+        create_services(plane)
         project.pic("init", "--stack", commands.STACK, "--register-namespace", "kube-system")
         StackFile(project.path, commands.STACK).write_settings(
             {

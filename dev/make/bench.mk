@@ -1,6 +1,6 @@
 ##@ Benchmarks (bench/README.md)
 
-.PHONY: bench bench-register bench-routes bench-component bench-plan bench-pihole bench-page bench-pangolin bench-watch bench-audit bench-controller
+.PHONY: bench bench-register bench-routes bench-component bench-plan bench-pihole bench-page bench-pangolin bench-everyday bench-watch bench-audit bench-controller
 
 bench: setup ## Times pic against its yardsticks and goals; BENCH_HOSTS=50,500,1000 BENCH_ROWS=first,change BENCH_ROUNDS=3
 	@$(PY) -m bench
@@ -26,6 +26,9 @@ bench-page: setup ## Times the page of 5,000 hosts, and a search in it, in a rea
 
 bench-pangolin: setup ## Times Pangolin itself as a target against the server alone; BENCH_HOSTS=300 BENCH_ROWS=deploy,import
 	@$(PY) -m bench.pangolin
+
+bench-everyday: setup ## Times pic up and pulumi up, and counts their requests by route; BENCH_HOSTS=50 BENCH_BEFORE=COMMIT
+	@$(PY) -m bench.everyday
 
 bench-watch: setup ## Times the watcher from Ingress to object, and measures it when idle; BENCH_HOSTS=1000 BENCH_ROUNDS=30
 	@BENCH_ROWS=watcher BENCH_HOSTS=$${BENCH_HOSTS:-1000} BENCH_WATCH_ROUNDS=$${BENCH_ROUNDS:-30} BENCH_ROUNDS=3 $(PY) -m bench
