@@ -21,9 +21,11 @@ _COPIED = (
     # Last, so that a second `pic init` completes a project that the first could not.
     PROJECT_FILE,
 )
+_ATTRIBUTES = ".gitattributes"
 _IGNORED = ".venv\n.pulumi/\n__pycache__/\n"
 _EXEMPTED = """\
 # A job needs these files, whatever the rest of the repository ignores.
+!/.gitattributes
 !/Pulumi.yaml
 !/__main__.py
 !/requirements.txt
@@ -82,10 +84,19 @@ def list_job_files(root: Path) -> list[str]:
 def _write_project(root: Path, source: requirements.PackageSource) -> Iterator[str]:
     exempted = _EXEMPTED if will_exempt_files(root) else ""
     yield create_file(root, ".gitignore", exempted + _IGNORED)
+    yield _write_attributes(root)
     yield from _write_requirements(root, source)
     for name in _COPIED:
         yield create_file(root, name, (shipped.ROOT / name).read_bytes())
     yield from environment_folder.create(root)
+
+
+def _write_attributes(root: Path) -> str:
+    # If the user has such a file, the rules go beside the scripts, where Git reads them too.
+    folder = "plugins/" if os.path.lexists(root / _ATTRIBUTES) else ""
+    rules = "".join(f"/{script.removeprefix(folder)} text eol=lf\n" for script in _PLUGINS)
+    reason = "# A shell cannot run these scripts if Git checks them out with CRLF.\n"
+    return create_file(root, folder + _ATTRIBUTES, reason + rules)
 
 
 def _update_environment(root: Path) -> Iterator[str]:

@@ -207,3 +207,21 @@ def test_half_an_environment_does_not_stay(tmp_path: Path, monkeypatch: pytest.M
         list(scaffold.write(tmp_path))
 
     assert not (tmp_path / ".venv").exists()
+
+
+@pytest.mark.parametrize("own_rules", ["", "* text eol=crlf\n"])
+def test_a_checkout_with_crlf_keeps_the_scripts(tmp_path, own_rules):
+    (tmp_path / ".venv").mkdir()
+    if own_rules:
+        (tmp_path / ".gitattributes").write_text(own_rules)
+    list(scaffold.write(tmp_path))
+
+    for words in ("init", "add .", "checkout-index --all --prefix=clone/"):
+        command = ["git", "-c", "core.autocrlf=true", *words.split()]
+        subprocess.run(command, cwd=tmp_path, check=True, capture_output=True)
+
+    clone = tmp_path / "clone"
+    files = [clone / "Pulumi.yaml", clone / "plugins/start.sh", *clone.glob("plugins/*/pulumi-*")]
+    assert [b"\r" in file.read_bytes() for file in files] == [True, False, False, False]
+    if own_rules:
+        assert (tmp_path / ".gitattributes").read_text() == own_rules
