@@ -18,6 +18,7 @@ FIXED = {
     "GIT_CONFIG_GLOBAL": os.devnull,
     "GIT_CONFIG_NOSYSTEM": "1",
     "GIT_ATTR_NOSYSTEM": "1",
+    "PIC_PROGRAM": "pic",  # otherwise printed commands depend on whether pic is on PATH
 }
 # Programs need these to start at all.
 FOR_PROGRAMS = ("PATH", "HOME", "TMPDIR", "USER", "LD_LIBRARY_PATH", "DYLD_*", "NIX_LD*")

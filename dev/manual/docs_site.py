@@ -7,6 +7,7 @@ repository if it has an address, and the picture of the exposure page opens a wo
 import os
 import re
 import shutil
+import os
 import subprocess
 import sys
 from collections.abc import Mapping
@@ -59,7 +60,8 @@ def _example() -> str:
     """Make the exposure page of the demo's Ingresses, and return the Markdown that shows it."""
     page, examples = OUT / "example.html", sorted(ROOT.glob("dev/examples/0[1-5]-*"))
     words = ("page", "--offline", "--out", page, "--manifests", *examples)
-    subprocess.run([sys.executable, "-m", "pic", *map(str, words)], cwd=OUT, check=True)
+    command = [sys.executable, "-m", "pic", *map(str, words)]
+    subprocess.run(command, cwd=OUT, env={**os.environ, "PIC_PROGRAM": "pic"}, check=True)
     return "[![The exposure page](images/exposure-page.png)](example.html)\n"
 
 

@@ -27,7 +27,12 @@ IMAGES, FILES = ROOT / "docs" / "images", ROOT / "dev" / "pictured"
 STACK, COMMIT = "prod", "4f2a9c1"
 SETTINGS = {"targets": ["pangolin-api"], "defaultTunnel": "home", "registerNamespace": "pic"}
 SOURCES = f"--stack {STACK} --offline --manifests deploy/"
-_ENVIRONMENT = {"PATH": os.environ["PATH"], "PYTHONPATH": str(ROOT), "PYTHONUTF8": "1"}
+_ENVIRONMENT = {
+    "PATH": os.environ["PATH"],
+    "PYTHONPATH": str(ROOT),
+    "PYTHONUTF8": "1",
+    "PIC_PROGRAM": "pic",
+}
 # GitHub and GitLab show such a quotation as a box with a title.
 _ALERT = re.compile(r"<blockquote>\n<p>\[!(\w+)\]\n")
 _COMMENT_STYLE = """

@@ -18,7 +18,7 @@ from typing import Any, NoReturn
 
 from pic.cli import abbreviations, exits, naming, renderers
 from pic.cli.verbs import DAILY, GROUPS, HIDDEN_FLAGS, SUMMARIES
-from pic.core import logs, named_files, runner_commands, windows, wording
+from pic.core import command_name, logs, named_files, runner_commands, windows, wording
 from pic.core.errors import EXIT_CODES, INTERRUPTED, PicError, RefusedError, SettingsError
 from pic.core.logs import LogFormat
 from pic.core.version import installed_version
@@ -254,12 +254,14 @@ def main(
         environment: The environment variables; None takes them from this process.
     """
     argv = abbreviations.expand_flags(sys.argv[1:] if arguments is None else arguments)
+    program = naming.get_program_name()
     if environment is None:
         environment = os.environ
-    if naming.get_program_name() != naming.FIRST:
-        environment = {**environment, wording.PROGRAM_VARIABLE: naming.get_program_name()}
+        program = command_name.find_command(environment, program)
+    if program != command_name.FIRST:
+        environment = {**environment, wording.PROGRAM_VARIABLE: program}
     with (
-        wording.use_renderer(wording.Renderer(program=naming.get_program_name())),
+        wording.use_renderer(wording.Renderer(program=program)),
         exits.silence_memory_errors(),
         runner_commands.escape_output(),
     ):

@@ -3,8 +3,7 @@
 import sys
 from pathlib import Path
 
-FIRST = "pic"
-SECOND = "picctl"
+from pic.core.command_name import FIRST, SECOND
 
 
 def get_program_name() -> str:

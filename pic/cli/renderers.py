@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.cli import naming
-from pic.core import credentials, pod_wording, wording
+from pic.core import command_name, credentials, pod_wording, wording
 from pic.core.remedies import Approve, Remedy
 from pic.core.wording import CHART_VARIABLE, VARIABLES_VARIABLE, WATCHER_VARIABLE, Renderer
 from pic.settings import project_file
@@ -57,7 +57,10 @@ def choose(
         SettingsError: The chart's variable is damaged.
     """
     kind = _choose_renderer_class(options, environment)
-    program = environment.get(wording.PROGRAM_VARIABLE) or naming.FIRST
+    program = environment.get(wording.PROGRAM_VARIABLE) or command_name.FIRST
+    if getattr(options, "output", "") == "markdown":
+        # A path of this machine is of no use to the readers of a comment.
+        program = naming.get_program_name()
     renderer = kind(program=program, stack_flags=_format_stack_flags(options))
     if any(map(environment.get, (WATCHER_VARIABLE, CHART_VARIABLE, VARIABLES_VARIABLE))):
         if namespace is None:

@@ -1,6 +1,8 @@
 """Formats advice for a user of `pic.Exposure`, who has arguments in place of a stack file."""
 
-from pic.core import wording
+import os
+
+from pic.core import command_name, wording
 from pic.core.remedies import Adopt, Approve, Init, Remedy
 
 # The settings that a component takes from its Kubernetes provider.
@@ -96,7 +98,9 @@ class Package(ComponentRenderer):
 def get_renderer() -> ComponentRenderer:
     """Return the renderer of the package if that is chosen, and otherwise the one for Python."""
     chosen = wording.get_renderer()
-    return chosen if isinstance(chosen, ComponentRenderer) else ComponentRenderer()
+    if isinstance(chosen, ComponentRenderer):
+        return chosen
+    return ComponentRenderer(program=command_name.find_command_under_pulumi(os.environ))
 
 
 def format_argument(key: str) -> str:

@@ -4,7 +4,7 @@ import json
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from pic.core import credentials
+from pic.core import command_name, credentials
 from pic.core.dataclass_json import restore
 from pic.core.errors import SettingsError
 from pic.core.json_values import MalformedError, as_map
@@ -22,7 +22,6 @@ from pic.core.remedies import (
 from pic.core.wording import (
     CHART_VARIABLE,
     KEY_PAGE,
-    PROGRAM_VARIABLE,
     VARIABLES_VARIABLE,
     WATCHER_VARIABLE,
     Quote,
@@ -206,7 +205,7 @@ class FromVariables(Pod):
 def make_inherited_renderer(environment: Mapping[str, str]) -> Renderer:
     """Return the renderer of a provider, whose engine has passed on the variables of the run."""
     kind = find_job_renderer(environment) or Renderer
-    base = kind(program=environment.get(PROGRAM_VARIABLE) or Renderer.program)
+    base = kind(program=command_name.find_command(environment))
     return make_pod_renderer(base, environment, USUAL_NAMESPACE)
 
 

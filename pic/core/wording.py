@@ -35,7 +35,7 @@ WATCHER_VARIABLE = "PIC_WATCHER"
 CHART_VARIABLE = "PIC_CHART"
 # Tells the runs of a watcher that its stack has no file, and comes from variables.
 VARIABLES_VARIABLE = "PIC_FROM_VARIABLES"
-# Tells the processes that pic starts under which name the user has started it.
+# Tells the processes that pic starts which words start pic in the user's shell.
 PROGRAM_VARIABLE = "PIC_PROGRAM"
 # The job of a schedule sets this for its `pic up`.
 SCHEDULE_VARIABLE = "PIC_SCHEDULE"
@@ -49,7 +49,7 @@ class Renderer:
     """Advises the user of the command. Subclasses adapt the advice to the other ways to run pic.
 
     Attributes:
-        program: The name by which the user has started pic.
+        program: The words that start pic in the user's shell.
         stack_flags: The flags with which the user has named the stack, such as `--stack prod`.
         password_variable: The variable in which the user has given the password of Pi-hole.
         is_offline: Whether the run reads only files, and so may have no settings at all.

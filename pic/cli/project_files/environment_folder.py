@@ -13,9 +13,8 @@ from collections.abc import Iterator, Mapping
 from importlib.util import find_spec
 from pathlib import Path
 
-from pic.cli import naming
 from pic.cli.project_files import requirements
-from pic.core import wording
+from pic.core import command_name, wording
 from pic.core.version import installed_version
 
 NAME = ".venv"
@@ -132,7 +131,7 @@ def _create_venv(folder: Path) -> None:
         (folder / ".gitignore").write_text("*\n", encoding="ascii")
         packages = Path(sysconfig.get_path("purelib", "venv", own))
         (packages / "pic-init.pth").write_text("".join(sorted(lines)), encoding="ascii")
-        for name in (naming.FIRST, naming.SECOND):
+        for name in (command_name.FIRST, command_name.SECOND):
             if (command := Path(sysconfig.get_path("scripts"), name)).exists():
                 (folder / "bin" / name).symlink_to(command.resolve())
     except BaseException:

@@ -102,7 +102,8 @@ def add_out_flag(verb: argparse.ArgumentParser) -> None:
 
 def add_snapshot(verb: argparse.ArgumentParser) -> None:
     """Add the flag that names a snapshot file."""
-    pic = wording.get_renderer().program
+    # The command may have a path, and argparse takes a percent sign as a placeholder.
+    pic = wording.get_renderer().program.replace("%", "%%")
     verb.add_argument(
         "--snapshot",
         default="",

@@ -13,7 +13,8 @@ _COMMAND = (
     r"|pulumi (?:cancel|config|install|login|plugin|refresh|stack|state))"
     r" (?:'[^']*'|[^ ]*[^ .,;] )*[^ ]*"
 )
-_WORD = re.compile(rf"( *)((?:{_COMMAND}|[^ ])+)")
+_INTERPRETER = r"python[\d.]*'? -m (?=pic\b)"
+_WORD = re.compile(rf"( *)((?:{_INTERPRETER}|{_COMMAND}|[^ ])+)")
 _HEAD = re.compile(r"  [-+~!=*] ")
 _BELOW_HEAD = 6
 
