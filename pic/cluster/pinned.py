@@ -126,6 +126,29 @@ def pin_context(files: Sequence[Path], context: str) -> Pinned | None:
     return Pinned(name, cluster, _with_kubeconfig_variable(user, files))
 
 
+def find_server(sources: Sequence[Path | Raw], context: str = "", cluster: str = "") -> str:
+    """Return the server of a cluster, or else of a context; empty if the kubeconfigs have none.
+
+    Args:
+        sources: Each is a file, or the content of one.
+        context: The name of a context; empty selects the current one.
+        cluster: The name of a cluster; empty selects that of the context.
+
+    Raises:
+        ClusterError: A file cannot be read.
+        MalformedError: A content is no kubeconfig.
+    """
+    merged = _Merged()
+    for source in sources:
+        if isinstance(source, Path):
+            merged.add_file(source)
+        else:
+            merged.add_content(source, Path())
+    chosen = merged.contexts.get(context or merged.current, {})
+    name = cluster or as_str(chosen.get("cluster"))
+    return as_str(merged.clusters.get(name, {}).get("server"))
+
+
 def _is_encoded_kubeconfig(content: object) -> bool:
     """Say whether a file has a kubeconfig in base64, as many other tools want it in a secret."""
     try:
@@ -151,7 +174,7 @@ class _Merged:
                     f"the kubeconfig {file} is encoded in base64. Store it as plain YAML, also in"
                     " the secret of a CI job"
                 )
-            self._add_content(as_map(content, "it"), file.absolute().parent)
+            self.add_content(as_map(content, "it"), file.absolute().parent)
         except FileNotFoundError:
             return
         except OSError as error:
@@ -159,7 +182,7 @@ class _Merged:
         except (YamlError, MalformedError) as error:
             raise make_no_access_error(f"{file} is no kubeconfig: {error}") from error
 
-    def _add_content(self, content: Raw, folder: Path) -> None:
+    def add_content(self, content: Raw, folder: Path) -> None:
         self.current = self.current or as_str(content.get("current-context"))
         for key, part, known in (
             ("contexts", "context", self.contexts),

@@ -821,8 +821,8 @@ class Reason(StrEnum):
     )
     SETTING_DIFFERS = _declare_warning(
         "SettingDiffers",
-        "An environment variable and the stack file have different values for a setting. pic uses"
-        " the value in the stack file.",
+        "An environment variable, or a key such as kubernetes:context, disagrees with the stack's"
+        " settings. pic uses its own settings in the stack file.",
         "Remove one of the two, or give both the same value.",
     )
     SHARED_UNAPPROVED = _declare_warning(

@@ -13,7 +13,7 @@ from pic.model.names import make_label_value
 from pic.model.notices import Notice, Ref
 from pic.model.plan import Plan
 from pic.planning.ownership.owner_kinds import Ownership
-from pic.run import projects
+from pic.run import projects, pulumi_keys
 from pic.settings import other_sources
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import PROJECT, StackFile, list_stacks, shorten_stack_name
@@ -135,6 +135,9 @@ def load(
         SettingsError: The settings are wrong. The message lists every problem.
     """
     settings, remarks = parse(read_unparsed_settings(root, stack, pairs), environment)
+    if stack:
+        keys = pulumi_keys.read_keys(root, stack)
+        remarks += pulumi_keys.compare_keys(keys, settings, environment)
     return build(stack, settings, remarks)
 
 
@@ -170,6 +173,7 @@ def load_for_deployment(
     stack: str,
     environment: Mapping[str, str],
     find_problems: Callable[[Settings], Sequence[str]] = lambda _: (),
+    of_engine: Mapping[str, object] | None = None,
 ) -> StackConfig:
     """Return the settings of a run that writes.
 
@@ -178,6 +182,7 @@ def load_for_deployment(
         stack: The name of the stack.
         environment: Supplies settings that the stack does not have, and holds credentials.
         find_problems: Returns further problems of the settings.
+        of_engine: The whole configuration that Pulumi has handed to the program.
 
     Raises:
         SettingsError: The settings are wrong, or are enough for a plan but not for a deployment.
@@ -197,6 +202,8 @@ def load_for_deployment(
         *find_target_problems(settings, environment),
     ]:
         raise SettingsError(problems)
+    keys = pulumi_keys.read_keys(Path.cwd(), stack, of_engine)
+    remarks += pulumi_keys.compare_keys(keys, settings, environment)
     return build(stack, settings, remarks)
 
 

@@ -13,7 +13,7 @@ from pic.core.json_values import Raw, as_map
 from pic.core.yaml_text import YamlError
 from pic.engine.drive import loopback, selection
 from pic.report.findings import USAGE, Finding, make_failure, make_pass, make_warning, run_check
-from pic.run import stack_config
+from pic.run import pulumi_keys, stack_config
 from pic.settings import project_file
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import StackFile
@@ -110,6 +110,9 @@ def read_stack(context: DoctorContext) -> tuple[CheckedStack, list[Finding]]:
         found = make_warning if remarks else make_pass
         advice = "; ".join(notice.message for notice in remarks)
         yield found("stack", f"{file.display_path} has {len(stored)} {noun}", advice)
+        keys = pulumi_keys.read_keys(context.root, name)
+        for notice in pulumi_keys.compare_keys(keys, settings, context.environment):
+            yield make_warning("stack", notice.message, "")
         yield from tenants.examine(settings)
         for problem in job_checks.list_schedule_problems(file):
             message, _, remedy = problem.partition(". ")

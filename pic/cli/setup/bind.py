@@ -15,6 +15,7 @@ from pathlib import Path
 from pic.backend import passphrase
 from pic.cli.setup import (
     auto_approve,
+    cluster_choice,
     controllers,
     gateways,
     readiness,
@@ -31,6 +32,7 @@ from pic.core.errors import ClusterError, PicError, SettingsError
 from pic.core.remedies import Set
 from pic.planning.ownership import rebuild
 from pic.report.layout.blocks import format_sentence
+from pic.run import pulumi_keys
 from pic.settings import plain_values
 from pic.settings.fields import FILE_KEYS
 from pic.settings.kinds import PANGOLIN, choose_register_namespace
@@ -42,6 +44,7 @@ from pic.targets.registry import list_up_permissions
 
 NEXT_VERBS = ("diff", "up")
 _SITE = "defaultTunnel"
+_RUN_PROGRAM = "PULUMI_RUN_PROGRAM"
 _NOT_READY = "The stack is not ready."
 
 
@@ -95,11 +98,14 @@ def bind_stack(  # noqa: PLR0913 - the last six are optional
     file = StackFile(root, stack)
     file.refuse_other_sources()
     stored = file.read_settings() if file.path.exists() else {}
+    keys = pulumi_keys.read_keys(root, stack)
+    overrides = {**overrides, **cluster_choice.take_context(keys, {**stored, **overrides})}
     given = {**stored, **overrides}
     # Which names a site or a tunnel may have depends on the target, which may still be open.
     known = {key: value for key, value in given.items() if key != _SITE or "targets" in given}
     settings, _ = parse(known, environment)
-    transport = listing.connect(settings, environment)
+    cluster = cluster_choice.resolve_cluster(keys, settings, environment)
+    transport = listing.connect_to_cluster(cluster)
     if "targets" not in given:
         overrides = {
             **overrides,
@@ -144,7 +150,10 @@ def bind_stack(  # noqa: PLR0913 - the last six are optional
         *controllers.list_advice(settings),
         *tenants.list_advice(settings),
     ]
-    text = "\n".join([result.text, *advice, *([""] if offered else []), *offered])
+    for notice in pulumi_keys.compare_keys(keys, settings, environment):
+        advice += ["", f"Warning: {notice.message}."]
+    bound = [cluster_choice.describe_binding(stack, cluster.pinned)] if file.has_settings() else []
+    text = "\n".join([*bound, result.text, *advice, *([""] if offered else []), *offered])
     return replace(result, text=text, warning=target.format_operator_warning(settings))
 
 
@@ -242,7 +251,8 @@ def write_stack_file(  # noqa: PLR0913 - the last nine are optional
     crds = list(_find_missing_crds(transport)) if settings.capabilities.objects else []
     with_tunnels = _with_chosen_settings(settings, chosen)
     needed = () if found is None else tunnels.describe_open_choice(found, with_tunnels)
-    is_asked = is_asked and not file.path.exists()
+    is_new = not file.has_settings()
+    is_asked = is_asked and is_new
     if is_asked and (crds or needed or review.is_open):
         of_target = review.problems or review.unchecked
         why = _describe_missing_target() if crds else needed or of_target
@@ -274,7 +284,7 @@ def write_stack_file(  # noqa: PLR0913 - the last nine are optional
         *_find_missing_permissions(transport, settings),
         *_check_register_namespace(transport, settings, has_job=has_job),
     ]
-    is_unasked = not file.path.exists() and not (is_asked and asked)
+    is_unasked = is_new and not (is_asked and asked)
     offers_api = not (needed or crds)
     defaults = _explain_defaults(overrides, settings, offers_api=offers_api) if is_unasked else []
     # Last, so that an error of the cluster leaves no file behind.
@@ -391,9 +401,13 @@ def _list_next_steps(
 
 
 def list_pulumi_setup(stack: str, environment: Mapping[str, str]) -> Iterator[str]:
-    """Yield the commands without which a plain `pulumi up` asks questions, or fails in a script."""
-    if passphrase.make_variables(environment):
-        yield f"  export {passphrase.VARIABLE}="
+    """Yield the commands without which Pulumi's own commands ask questions, or need flags."""
+    assignments = [f"{passphrase.VARIABLE}="] if passphrase.make_variables(environment) else []
+    # With this, a refresh and a destroy run pic's checks, and need no flag.
+    if environment.get(_RUN_PROGRAM) != "true":
+        assignments.append(f"{_RUN_PROGRAM}=true")
+    if assignments:
+        yield f"  export {' '.join(assignments)}"
     yield f"  pulumi stack select --create {stack}"
 
 

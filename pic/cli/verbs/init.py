@@ -3,7 +3,6 @@
 import argparse
 import contextlib
 import re
-import shutil
 import sys
 from collections.abc import Iterable, Mapping
 from functools import partial
@@ -11,14 +10,13 @@ from pathlib import Path
 
 from pic.backend import location
 from pic.backend.command import Command
-from pic.cli import common, foreign, naming, screen
+from pic.cli import common, foreign, screen
 from pic.cli.project_files import (
     environment_folder,
     forges,
     job_checks,
     occupied_folder,
     pipeline_files,
-    requirements,
     scaffold,
     single_workflows,
 )
@@ -247,7 +245,7 @@ def _write_schedule(
     environment: Mapping[str, str],
     result: bind.BindResult,
 ) -> None:
-    if not file.path.exists():
+    if not file.has_settings():
         return
     settings = stack_config.load(file.root, file.stack, (), environment).settings
     print()
@@ -274,7 +272,7 @@ def _write_schedule(
 
 
 def _warn_of_outdated_schedules(file: StackFile, environment: Mapping[str, str]) -> None:
-    if not file.path.exists():
+    if not file.has_settings():
         return
     settings = stack_config.load(file.root, file.stack, (), environment).settings
     _print_paragraph(single_workflows.check_schedules(file.root, file.stack, settings, environment))
@@ -305,7 +303,6 @@ def _set_up_stack(
     url = backend.choose(
         root, options.backend, environment, ask_state, has_pipeline=is_full_pipeline
     )
-    is_clone = _is_clone_without_command(root, environment)
     has_backend = bool(url) or backend.is_configured(root, environment)
     deploys_here = has_backend and not is_schedule
     damage = environment_folder.describe_damage(root, environment)
@@ -319,7 +316,7 @@ def _set_up_stack(
             ask,
             is_asked=questions.can_ask(options),
             asked=ask.questions,
-            next_verbs=bind.NEXT_VERBS if deploys_here and not is_clone else (),
+            next_verbs=bind.NEXT_VERBS if deploys_here else (),
             has_job=bool(options.job_kubeconfig),
             offers_pulumi=not damage,
         )
@@ -330,7 +327,7 @@ def _set_up_stack(
     _print_lines([damage] if damage else [])
     if url:
         _print_lines(backend.record_url(root, url, has_schedule=is_schedule))
-    if is_full_pipeline and file.path.exists():
+    if is_full_pipeline and file.has_settings():
         _print_lines(pipeline_files.write(root, stack, options.ci))
     try:
         # The job of a schedule installs Pulumi itself.
@@ -343,12 +340,6 @@ def _set_up_stack(
     if is_schedule:
         _write_schedule(file, options, environment, result)
     _print_paragraph(f"Warning: {problem}" for problem in job_checks.list_schedule_problems(file))
-    if is_clone:
-        _print_lines(
-            _list_clone_advice(
-                stack, environment, deploys_next=result.is_ready and deploys_here and not damage
-            )
-        )
     _warn_if_not_ready(stack, result)
     return result.exit_code
 
@@ -357,26 +348,6 @@ def _has_job_with_requirements(options: argparse.Namespace) -> bool:
     if not options.ci:
         return False
     return bool(options.only) or pipeline_files.installs_requirements(options.ci)
-
-
-def _is_clone_without_command(root: Path, environment: Mapping[str, str]) -> bool:
-    """Say whether pic runs only from its clone. A `pic` on the path may be groff's."""
-    is_installed = shutil.which(naming.SECOND, path=environment.get("PATH", ""))
-    return requirements.is_clone(root) and not is_installed
-
-
-def _list_clone_advice(
-    stack: str, environment: Mapping[str, str], *, deploys_next: bool
-) -> Iterable[str]:
-    yield "In this clone, type .venv/bin/python -m pic in place of pic."
-    if deploys_next and not wording.get_renderer().is_scheduled:
-        yield from (
-            "",
-            "Next:",
-            *bind.list_pulumi_setup(stack, environment),
-            f"  pulumi preview --stack {stack}",
-            f"  pulumi up --stack {stack}",
-        )
 
 
 def _warn_if_not_ready(stack: str, result: bind.BindResult) -> None:

@@ -276,18 +276,6 @@ def test_a_job_with_its_own_state_is_the_way_to_approve(forge, verb, stack, back
     assert advice in wording.advise_approval("12")
 
 
-@pytest.mark.usefixtures("root")
-def test_init_says_how_to_run_pic_in_a_clone(api, capsys):
-    allowed = Answer({"status": {"allowed": True}})
-    api.set_answers("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", allowed)
-    Path("pic").mkdir()
-    Path("pic/__main__.py").touch()
-
-    main(["init"], {**ENVIRONMENT, "HOME": str(Path.cwd()), "PATH": ""})
-
-    assert ".venv/bin/python -m pic" in capsys.readouterr().out
-
-
 @pytest.mark.parametrize("forge", KINDS)
 @pytest.mark.parametrize("is_clone", [False, True])
 def test_the_schedule_installs_all_but_pic_itself_with_hashes(forge, is_clone):

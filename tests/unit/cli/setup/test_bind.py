@@ -371,6 +371,6 @@ def test_the_settings_in_the_stack_file_select_the_cluster(tmp_path: Path) -> No
 
 @pytest.mark.parametrize("variable", ["PULUMI_CONFIG_PASSPHRASE", "PULUMI_CONFIG_PASSPHRASE_FILE"])
 def test_the_steps_for_pulumi_replace_no_passphrase(variable):
-    steps = bind.list_pulumi_setup("prod", {variable: "mine"})
+    steps = bind.list_pulumi_setup("prod", {variable: "mine", "PULUMI_RUN_PROGRAM": "true"})
 
     assert list(steps) == ["  pulumi stack select --create prod"]

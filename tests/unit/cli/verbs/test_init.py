@@ -89,21 +89,6 @@ def test_init_first_warns_a_stack_that_uses_an_operator(root, capsys, api, flags
     assert (code, FAILURE in out.splitlines()[0], FAILURE in out) == (0, warns, warns)
 
 
-def test_in_a_clone_the_next_steps_are_those_of_pulumi(root, capsys, api):
-    is_ready(api)
-    (root / "Pulumi.yaml").write_text("name: pic\n")
-    (root / "pic").mkdir()
-    (root / "pic/__main__.py").touch()
-    words = ["init", "--stack", "lab", "--tunnel-namespace", "net", "--register-namespace", "pic"]
-
-    code, out, _ = run_pic(capsys, *words, **equipped(root / "home"))
-
-    last = out.rpartition("\n\n")[2]
-    assert code == 0
-    assert says(last, "pulumi preview --stack lab", "pulumi up --stack lab")
-    assert "pic diff" not in out
-
-
 def test_init_makes_no_project_inside_another(
     root: Path, capsys: Capture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -496,3 +481,28 @@ def test_init_proposes_no_pulumi_up_while_the_environment_leads_nowhere(kind, ro
 
     assert (code, "pic up" in out, "pulumi up" in out) == (0, True, False)
     assert says(lines_with(out, ".venv"), "pic init")
+
+
+def write_pulumis_stack_file(root):
+    (root / "stacks").mkdir()
+    StackFile(root, "prod").path.write_text("encryptionsalt: v1:salt\n")
+
+
+def test_a_stack_that_pulumi_has_created_is_new(root, monkeypatch, api):
+    is_ready(api)
+    write_pulumis_stack_file(root)
+    file = StackFile(root, "prod")
+
+    code, _ = init_at_terminal(monkeypatch, Keyboard())
+
+    expected = {"autoApprove": "explicit", "foreignProtection": "hold", "registerNamespace": "pic"}
+    assert code == 0
+    assert expected.items() <= file.read_settings().items()
+    assert "v1:salt" in file.path.read_text()
+
+
+def test_a_script_learns_of_the_defaults_of_a_stack_that_pulumi_has_created(root, capsys, api):
+    is_ready(api)
+    write_pulumis_stack_file(root)
+
+    assert "foreignProtection=hold" in run_pic(capsys, "init", **equipped(root / "home"))[1]
