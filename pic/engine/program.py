@@ -17,7 +17,7 @@ from pic.backend import history, location, obstacles, processes, run_records, st
 from pic.backend.state import StackState
 from pic.cluster import access, listing
 from pic.cluster.listing import Transport
-from pic.core import private_folder, wording
+from pic.core import command_name, private_folder, wording
 from pic.core.clock import Clock
 from pic.core.errors import (
     EngineError,
@@ -87,7 +87,8 @@ def run(
     gc.disable()
     argv = processes.read_cli_arguments()
     renderer = project_file.find_schedule(Path(), pulumi.get_stack()) or wording.PlainPulumi
-    wording.set_renderer(renderer(stack_flags=selection.find_stack_flag(argv)))
+    command = command_name.find_command_under_pulumi(environment)
+    wording.set_renderer(renderer(program=command, stack_flags=selection.find_stack_flag(argv)))
     _record_cli(environment)
     hooks = Hooks()
     try:
@@ -309,4 +310,6 @@ def _load_stack_config(environment: Mapping[str, str], service_account: Path) ->
     find_problems = partial(
         access.find_plugin_problems, environment=environment, service_account=service_account
     )
-    return stack_config.load_for_deployment(values, pulumi.get_stack(), environment, find_problems)
+    return stack_config.load_for_deployment(
+        values, pulumi.get_stack(), environment, find_problems, CONFIG.get()
+    )
