@@ -7,7 +7,6 @@ repository if it has an address, and the picture of the exposure page opens a wo
 import os
 import re
 import shutil
-import os
 import subprocess
 import sys
 from collections.abc import Mapping
