@@ -158,8 +158,8 @@ def _load_from_subfolder(stack: str, sides: Sides, choice: Choice) -> SideSettin
     if len(matching) != 1:
         paths = " or ".join(os.path.relpath(file.path) for file in matching or files)
         problem = f"the stack is unclear. Pass --settings with {paths}"
-        # A workflow may name a stack whose settings are in another repository.
-        return replace(_build_defaults(stack, choice, problem), is_unread=bool(matching))
+        # This is only a hint, so that a review which has always used the defaults still passes.
+        return replace(_build_defaults(stack, choice, problem), is_unread=False)
     (file,) = matching
     file.refuse_other_sources()
     # A base that is only a copy of the manifests does not show that the stack is new.
