@@ -14,14 +14,14 @@ from pulumi.provider.experimental import provider as sdk
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.json_values import as_str
+from pic.core.json_values import Raw, as_str
 from pic.model.resource_types import READS_SECRETS
 from pic.targets.base import INTERRUPTED, NOT_CONFIGURED, values
 from pic.targets.base.values import unwrap_values, wrap_values
 from pic.targets.pangolin_api.client import readback
 from pic.targets.pangolin_api.client.client import ApiServer, Client
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError, make_invalid_error
-from pic.targets.pangolin_api.provider import inputs, operations, resource
+from pic.targets.pangolin_api.provider import inputs, late_edits, operations, resource
 from pic.targets.pangolin_api.provider.operations import ReadSecret, SharedClient
 
 # Connects to the organisation that the engine configured.
@@ -43,6 +43,8 @@ class PangolinProvider(sdk.Provider):
         self._link: SharedClient | None = None
         self._threads = ThreadPoolExecutor(_CALLS, thread_name_prefix="pangolin")
         self._is_cancelled = False
+        # The state that each resource had before its refresh, by id.
+        self._before_refresh: dict[str, Raw] = {}
 
     async def get_schema(self, request: sdk.GetSchemaRequest) -> sdk.GetSchemaResponse:
         """Return the schema of the resource."""
@@ -75,6 +77,9 @@ class PangolinProvider(sdk.Provider):
     async def diff(self, request: sdk.DiffRequest) -> sdk.DiffResponse:
         """Compare state and inputs. Another visibility replaces the resource."""
         old, new = unwrap_values(request.old_state), unwrap_values(request.new_inputs)
+        stored = self._before_refresh.get(request.resource_id)
+        if stored and late_edits.has_unjudged_protection(stored, old, new):
+            old = dict(stored)
         # Pangolin allows one resource for a host, and a move back and forth must not leave two.
         differences = resource.list_differences(old, new)
         return values.build_diff_response(differences, stable=resource.HOST, delete_first=True)
@@ -137,6 +142,7 @@ class PangolinProvider(sdk.Provider):
             unfinished = resource.build_unfinished_outputs(given or state, before=state)
             return sdk.ReadResponse(request.resource_id, wrap_values(unfinished), request.inputs)
         found = resource.build_live_outputs(live, known)
+        self._before_refresh[request.resource_id] = state
         # No update detaches a policy that Pangolin shares between resources, so the inputs of a
         # resource with such a policy stay as they were declared.
         new_inputs = given if given and live.policy else resource.build_live_inputs(found, given)

@@ -29,6 +29,7 @@ UNREAD = "unread"
 # These are no outputs, so that they cause no update by themselves.
 KEEPS_CREDENTIALS = "keepsLocks"
 ENDS_BLOCK = "endsBlock"
+ENDS_BARRIER = "endsBarrier"
 _DOMAIN_FIELDS = ("domainId", "subdomain")
 _REQUIRED = (HOST, "niceId", BACKENDS)
 _NICE_ID = re.compile(r"[A-Za-z0-9-]{1,255}")
@@ -63,6 +64,7 @@ _FIELDS: Mapping[str, Mapping[str, object]] = {
         "description": "Whether an import takes the live locks as they are.",
     },
     ENDS_BLOCK: {**_FLAG, "description": "Whether the plan has seen a block, and ends it."},
+    ENDS_BARRIER: {**_FLAG, "description": "The same for SSO, a disabled host, or other rules."},
     UNREAD: {**_TEXT, "description": "Why pic has not read the host; then it is only protected."},
     REPAIRS: {**_TEXT, "description": "Changes to undo an edit without a refresh; not sent."},
 }
