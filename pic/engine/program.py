@@ -168,6 +168,8 @@ def _prepare_destroy(
     environment: Mapping[str, str],
     new_engine: NewEngine,
 ) -> None:
+    for warning in config.cluster_warnings:
+        engine_log.warn(warning.message)
     prepare_full_deletion(config, transport, hooks)
     unread.check_targets_read(unread.probe_targets(config, environment))
     listed = listing.read_register(transport, config.settings)

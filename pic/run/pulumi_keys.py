@@ -23,6 +23,7 @@ from pic.settings.stack_file import FOLDER, shorten_stack_name
 CONTEXT = "kubernetes:context"
 KUBECONFIG = "kubernetes:kubeconfig"
 CLUSTER = "kubernetes:cluster"
+NAMES = (CONTEXT, KUBECONFIG, CLUSTER)
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +65,7 @@ def read_keys(root: Path, stack: str, of_engine: Raw | None = None) -> dict[str,
     }
     return {
         name: PulumiKey(values[name], places.get(name, "Pulumi's configuration"))
-        for name in (CONTEXT, KUBECONFIG, CLUSTER)
+        for name in NAMES
         if values.get(name) not in (None, "")
     }
 

@@ -43,6 +43,11 @@ class StackConfig:
     sources: frozenset[Ref] | None = None
     protects_only: bool = False
 
+    @property
+    def cluster_warnings(self) -> list[Notice]:
+        """The remarks that the user may mean another cluster, which no kind of run leaves out."""
+        return [remark for remark in self.remarks if remark.about.name in pulumi_keys.NAMES]
+
 
 def format_stack_label(stack: str) -> str:
     """Return the label value that marks a stack's objects: the project and the stack's name."""

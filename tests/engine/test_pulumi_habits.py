@@ -95,5 +95,5 @@ def test_the_habits_of_pulumi_deploy_to_the_context_of_its_key(system, tools, tm
         assert mentions(type_line("pulumi refresh --yes"), "kubernetes:context", "context lab")
         assert len(pangolin.store.resources) == 1
 
-        type_line("pulumi destroy --yes")
+        assert mentions(type_line("pulumi destroy --yes"), "kubernetes:context")
         assert (pangolin.store.resources, current.requests) == ({}, [])

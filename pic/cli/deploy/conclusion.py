@@ -372,7 +372,9 @@ def _log_idle(output: Output, context: RunContext) -> None:
     settings = context.settings
     # Any warning may be why a run takes no host, although its settings ask for that.
     is_taking = settings.take_over or settings.adopt_from
-    notices = plan.notices if is_taking else deploying.select_idle_warnings(context)
+    notices = deploying.select_idle_warnings(context)
+    if is_taking:
+        notices = [*plan.notices, *context.config.cluster_warnings]
     going = [notice for notice in plan.notices if notice.reason is Reason.HELD_BY_FINALIZER]
     # `_print_deferred_deletions` prints the notices about finalizers.
     others = [notice for notice in _select_warnings(plan, notices) if notice not in going]

@@ -69,6 +69,7 @@ def select_idle_warnings(context: RunContext) -> list[Notice]:
     The stack outputs record only warnings that become Events, so any other warning may be new.
     """
     warnings = [notice for notice in context.plan.notices if notice.level is Level.WARNING]
+    warnings += context.config.cluster_warnings
     if not warnings or sys.stderr.isatty():
         return warnings
     recorded = {(warning.ingress.about.key, warning.reason) for warning in context.warnings}

@@ -64,6 +64,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
     with deploying.handle_stop_signals():
         engine, context = deploying.read_and_plan(options, environment)
+        for warning in context.config.cluster_warnings:
+            common.print_message(options, warning.message)
         presence = Presence(context.transport, context.config)
         presence.require_no_watcher()
         dialogue = asking.Dialogue(options, environment, engine.stack)
