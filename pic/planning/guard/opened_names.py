@@ -66,8 +66,9 @@ class OpenedNames:
         if not self._has_dashboard or host is None or host.planned is None or host.port:
             return None
         entry = host.entry
-        if host.current is None and (entry.gone or entry.second_name_of):
-            return None  # `renames` has compared it as a new host.
+        waits_already = entry.second_name_of or entry.unmanaged.has_login
+        if host.current is None and (entry.gone or waits_already):
+            return None  # It is compared as a new host, or held for a login from the dashboard.
         wanted = effective_access.compute_policy_after(host.planned, host.current)
         if measure_openness(wanted) <= _measure_approved_openness(host):
             return None
