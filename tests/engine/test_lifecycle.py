@@ -107,7 +107,7 @@ def test_a_run_follows_each_change_of_an_ingress_and_undoes_each_change_of_an_ob
 
     answer = stage.up()
 
-    assert replace(answer, remarks=()) == succeeded(
+    assert replace(answer, remarks=(), warnings=()) == succeeded(
         ("create", stage.host("deleted")),
         ("delete", stage.host("dropped")),
         ("update", stage.host("edited")),
@@ -116,6 +116,7 @@ def test_a_run_follows_each_change_of_an_ingress_and_undoes_each_change_of_an_ob
         ("update", stage.host("shared")),
         ("update", stage.host("stripped")),
     )
+    assert mention_each(answer.warnings, ["TargetCannot", stage.host("edited")])
     assert mention_each(answer.remarks, ["LabelsRepaired", names["stripped"]])
     wanted = sorted(stage.host(word) for word in before.keys() - {"gone", "dropped"})
     assert stage.remembered == sorted(stage.identities()) == wanted

@@ -113,7 +113,7 @@ def is_watching(text: str) -> bool:
 def test_the_watcher_follows_runs_and_stops_on_a_signal(tmp_path: Path) -> None:
     with Terminal(tmp_path, has_failed) as terminal:
         words = ["watch", "--listen", "127.0.0.1:0", "--log-format", "text", "--quiet"]
-        code = main.main(words, WITHOUT_PULUMI)
+        code = main.main(words, {**WITHOUT_PULUMI, "PIC_PROGRAM": "pic"})
 
     lines = logged(terminal.text)
     assert code == 0
