@@ -33,6 +33,7 @@ def test_a_held_host_stays_unchanged_but_gets_a_new_protection_at_once(stage: St
         ["BackendNotFound", f"{bare}/service"],
         ["InvalidAnnotation", f"{stage.name}/block"],
         ["InvalidAnnotation", f"{stage.name}/login"],
+        ["TargetCannot", f"{bare}/protected"],
         ["TunnelNotFound", f"{stage.name}/tunnel"],
     )
     assert (stage.objects(), stage.object("service", bare)) == before
