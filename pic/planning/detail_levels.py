@@ -11,7 +11,7 @@ from enum import Enum, auto
 
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import Part
-from pic.model.notices import Reason, Verdict
+from pic.model.notices import Reason
 from pic.model.plan import LiveResource, Plan, Resource
 from pic.model.published import DetailLevel, Question
 from pic.model.resource_id import ResourceId
@@ -109,11 +109,9 @@ class _PlannedHosts:
         self._memory = memory
         self._interned_access: dict[Access, Access] = {}
         self._resources = {resource.host: resource for resource in plan.resources}
-        # The digest of a widening covers protection that Pangolin's list does not show.
-        widened = {held.host for held in plan.held if held.verdict is Verdict.WEAKENED}
+        self._held = {held.host for held in plan.held}
         conflicts = (notice for notice in plan.notices if notice.reason is Reason.HOST_CONFLICT)
-        in_conflict = {host for notice in conflicts for host in notice.named_hosts}
-        self._always_read = in_conflict | widened
+        self._in_conflict = {host for notice in conflicts for host in notice.named_hosts}
 
     def choose_detail_level(self, live: LiveResource) -> DetailLevel:
         """Return the detail level at which to read a live resource, so that the plan is right.
@@ -121,26 +119,41 @@ class _PlannedHosts:
         From least to most, the levels are LIST (only the row in Pangolin's list), RULES (block and
         rules), PROTECTION (the whitelist too), SETTINGS (all that pic sets) and WHOLE (every way
         in).
+
+        A digest hashes what pic has read, so an approval must not make pic read more. Therefore the
+        level depends on whether a host has a change, and not on whether the plan holds it.
         """
-        planned = self._resources.get(live.host)
         if live.offered or live.host in self._plan.at_stake:
             # pic reports all that a take-over keeps, and all that a deletion would lose.
             return DetailLevel.WHOLE
-        gets_sso = planned and planned.spec.http.sso and not live.policy.sso
-        if gets_sso and live.policy.emails is not None:
-            # SSO replaces a whitelist, so roles and users that others have set begin to count.
-            return DetailLevel.WHOLE
-        if not self._memory.is_confirmed(live.host):
-            # The register is written first, and Pangolin may have refused the write.
-            return DetailLevel.SETTINGS
-        if planned is None:
+        if self._may_change(live):
+            return self._choose_level_for_change(live)
+        if live.host not in self._resources:
             return DetailLevel.PROTECTION  # the last look at its protection before it is removed
-        if not self._can_trust_register(planned, live):
-            return DetailLevel.SETTINGS
         # A block or a rule is too important to be taken from memory.
         is_restricted = live.spec.http.block_access or live.spec.access.rules
         needs_rules = is_restricted or live.host in self._plan.first_names
         return DetailLevel.RULES if needs_rules else DetailLevel.LIST
+
+    def _may_change(self, live: LiveResource) -> bool:
+        """Say whether this run, or one with an approval, may have to write a host."""
+        if live.host in self._held or live.host in self._in_conflict:
+            return True
+        # The register is written first, and Pangolin may have refused the write.
+        if not self._memory.is_confirmed(live.host):
+            return True
+        planned = self._resources.get(live.host)
+        return planned is not None and not self._can_trust_register(planned, live)
+
+    def _choose_level_for_change(self, live: LiveResource) -> DetailLevel:
+        """Return WHOLE if roles and users that pic has not set may count, and else SETTINGS."""
+        if live.policy.sso:
+            # The plan shows which lists a rival sets only once its move is approved.
+            do_members_count = live.host in self._in_conflict
+        else:
+            # They get in as soon as SSO joins or replaces a whitelist.
+            do_members_count = live.policy.emails is not None
+        return DetailLevel.WHOLE if do_members_count else DetailLevel.SETTINGS
 
     def compute_managed_access(self, live: LiveResource) -> Access:
         """Return the access settings of a host that pic has set, plans, or holds for approval."""
@@ -158,8 +171,7 @@ class _PlannedHosts:
     def _can_trust_register(self, planned: Resource, live: LiveResource) -> bool:
         """Say whether pic may rely on a host's entry in the register, and not read its details.
 
-        The entry, Pangolin's list and the plan must agree. A host that is held, or that another
-        owner asks for, is always read.
+        The entry, Pangolin's list and the plan must agree.
         """
         entry = self._memory.register.hosts.get(planned.host)
         if entry is None or entry.spec_hash != hash_spec(planned.spec) or live.key != planned.key:
@@ -169,7 +181,7 @@ class _PlannedHosts:
         if planned.held or entry.held:
             return False
         # Only the live list shows what has become of a member whose name has vanished.
-        if planned.host in self._always_read or entry.former_members != NO_ACCESS:
+        if entry.former_members != NO_ACCESS:
             return False
         policy = live.policy
         # A policy that several resources share in Pangolin, or a part that pic has failed to read,
