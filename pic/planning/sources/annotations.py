@@ -122,6 +122,7 @@ class IngressOptions:
         no_sso: The annotation `sso` is false.
         credential_unreadable: An annotation for a credential or for a private host is unreadable.
         protection_unreadable: The same for any protection, so a live host must not stay open.
+        unreadable: The annotations for which `protection_unreadable` is true.
         has_rule_conflict: The rules refuse everyone only because those of a route and of its
             Gateway were merged.
         unclear: The annotations about access that have no valid value, although the source has
@@ -147,6 +148,7 @@ class IngressOptions:
     no_sso: bool = field(default=False, compare=False)
     credential_unreadable: bool = field(default=False, compare=False)
     protection_unreadable: bool = field(default=False, compare=False)
+    unreadable: frozenset[str] = field(default=frozenset(), compare=False)
     has_rule_conflict: bool = field(default=False, compare=False)
     unclear: frozenset[str] = field(default=frozenset(), compare=False)
     sso_by_mistake: bool = field(default=False, compare=False)
@@ -344,6 +346,7 @@ def with_misplaced_keys(
         credential_unreadable=options.credential_unreadable
         or not _CREDENTIAL_OR_PRIVATE_KEYS.isdisjoint(meant),
         protection_unreadable=options.protection_unreadable or not RESTRICTING.isdisjoint(meant),
+        unreadable=options.unreadable | (RESTRICTING & meant),
         unclear=options.unclear | (RESTRICTING & meant) - _list_valid_names(options.access),
     )
 
@@ -426,6 +429,7 @@ class _Reader:
             hosts_unknown=bool(name_errors),
             credential_unreadable=not _CREDENTIAL_OR_PRIVATE_KEYS.isdisjoint(self.unreadable),
             protection_unreadable=not RESTRICTING.isdisjoint(self.unreadable),
+            unreadable=RESTRICTING.intersection(self.unreadable),
             unusable=next(iter([*name_errors, *self.unreadable.values()]), None),
             problems=tuple(self.problems),
         )
