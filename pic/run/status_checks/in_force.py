@@ -39,6 +39,8 @@ class ExpectedAccess:
         obstacles: Why pic cannot set some protection, or cannot tell what is meant.
         outdated: The credentials of the live host that may not have the value of their Secret.
         is_deployed: Whether it comes from a deployment, and not from annotations.
+        reduced: The policy without the further ways in that the obstacles are about; None if they
+            may be about more. A host that meets it has no gap.
     """
 
     policy: AccessPolicy = OPEN
@@ -46,6 +48,7 @@ class ExpectedAccess:
     obstacles: tuple[Stop, ...] = ()
     outdated: Collection[str] = ()
     is_deployed: bool = False
+    reduced: AccessPolicy | None = None
 
     @property
     def needs_login(self) -> bool:
@@ -62,6 +65,8 @@ class ExpectedAccess:
 def find_gaps(expected: ExpectedAccess, live: LiveResource) -> Iterator[HostProblem]:
     """Yield why a host admits more visitors than expected, or why pic cannot rule that out."""
     actual = live.policy
+    if expected.reduced and lacks_only_ways_in(expected, actual):
+        expected = replace(expected, policy=expected.reduced, obstacles=())
     if why := _describe_unread_access(expected, live):
         yield make_unverified(why)
     if is_closed(actual):
@@ -73,6 +78,13 @@ def find_gaps(expected: ExpectedAccess, live: LiveResource) -> Iterator[HostProb
     elif expected.requires_login and not (actual.has_login or actual.certificate):
         advice = f"Add {PREFIX}sso or {PREFIX}password-secret-ref"
         yield make_not_in_force(f"it has no login, in spite of {REQUIRE_LOGIN}", advice)
+
+
+def lacks_only_ways_in(expected: ExpectedAccess, actual: AccessPolicy) -> bool:
+    """Say whether a serving host has obstacles, and admits nobody extra in spite of them."""
+    if expected.reduced is None or is_closed(actual):
+        return False
+    return not _describe_shortfall(replace(expected, policy=expected.reduced), actual)
 
 
 def is_closed(policy: AccessPolicy) -> bool:

@@ -13,7 +13,7 @@ from pic.model.problems import HostProblem, make_not_in_force
 from pic.model.proxies import MatchKind
 from pic.planning.guard.proxies import lost_logins, opt_ins
 from pic.planning.hosts.proxies.virtual_hosts import ServedObject, VirtualHost
-from pic.run.status_checks import other_paths, wrong_keys
+from pic.run.status_checks import further_ways, other_paths, wrong_keys
 from pic.run.status_checks.host import HostUnderCheck
 from pic.run.status_checks.in_force import ExpectedAccess, find_gaps
 from pic.run.status_checks.written import WrittenAccessReader
@@ -65,17 +65,20 @@ def _check_annotations(served: ServedObject, host: HostUnderCheck) -> Iterator[H
 def _read_expected_access(served: ServedObject, actual: AccessPolicy) -> ExpectedAccess:
     route = served.routes[0]
     options = opt_ins.parse_route_options(route)
+    asked = make_declared_policy(options.access, sso=options.sso, blocked=options.block_access)
     obstacles = []
     if options.protection_unreadable and options.unusable:
         obstacles.append(options.unusable.stop)
-    if route.source:
-        obstacles += wrong_keys.find_unmet_keys(route.source, options, actual)
-    asked = make_declared_policy(options.access, sso=options.sso, blocked=options.block_access)
-    expected = ExpectedAccess(asked, options.require_login, tuple(obstacles))
+    unmet_keys = (
+        [*wrong_keys.find_unmet_keys(route.source, options, actual)] if route.source else []
+    )
+    expected = ExpectedAccess(asked, options.require_login, (*obstacles, *unmet_keys))
     matches = [match for route in served.routes for match in route.rule.paths]
-    if not expected.restricts or any(match.kind is MatchKind.EXPRESSION for match in matches):
-        return expected
-    # The host may let visitors skip its login at paths that do not lead to this route.
-    elsewhere = other_paths.select_exceptions(actual.rules, [match.path for match in matches])
-    rules = tuple(dict.fromkeys((*elsewhere, *asked.rules)))
-    return replace(expected, policy=replace(asked, rules=rules))
+    if expected.restricts and not any(match.kind is MatchKind.EXPRESSION for match in matches):
+        # The host may let visitors skip its login at paths that do not lead to this route.
+        elsewhere = other_paths.select_exceptions(actual.rules, [match.path for match in matches])
+        asked = replace(asked, rules=tuple(dict.fromkeys((*elsewhere, *asked.rules))))
+    reduced = None
+    if obstacles and route.source and not unmet_keys:
+        reduced = further_ways.compute_reduced_policy(asked, [options], [route.source])
+    return replace(expected, policy=asked, reduced=reduced)

@@ -12,7 +12,7 @@ from pic.cluster.status import StatusRow
 from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.model import names
-from pic.model.access_control.policy import MEMBERS, UNKNOWN
+from pic.model.access_control.policy import MEMBERS, UNKNOWN, AccessPolicy
 from pic.model.plan import LiveResource
 from pic.model.problems import HostProblem, ReadyState, make_unverified
 from pic.model.register import HostEntry
@@ -83,10 +83,14 @@ def _with_both_member_lists(expected: ExpectedAccess) -> ExpectedAccess:
     All members of such a resource come from the dashboard. So pic cannot tell a list that an
     administrator maintains from one whose annotation the owner has deleted.
     """
-    policy = expected.policy
+    reduced = _manage_both_lists(expected.reduced) if expected.reduced else None
+    return replace(expected, policy=_manage_both_lists(expected.policy), reduced=reduced)
+
+
+def _manage_both_lists(policy: AccessPolicy) -> AccessPolicy:
     if policy.managed.isdisjoint(MEMBERS):
-        return expected
-    return replace(expected, policy=replace(policy, managed=policy.managed.union(MEMBERS)))
+        return policy
+    return replace(policy, managed=policy.managed.union(MEMBERS))
 
 
 def _check_resource(expected: ExpectedAccess, live: LiveResource) -> list[HostProblem]:

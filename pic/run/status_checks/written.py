@@ -25,9 +25,10 @@ from pic.planning.ownership.inventory import Inventory, make_live_form
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.ownership.unconfirmed_writes import find_unverified_credentials
+from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PASSING
 from pic.run.run_context import RunContext
-from pic.run.status_checks import wrong_keys
+from pic.run.status_checks import further_ways, wrong_keys
 from pic.run.status_checks.in_force import ExpectedAccess
 from pic.targets import registry as targets
 
@@ -78,7 +79,8 @@ class WrittenAccessReader:
         self, sources: Sequence[Ingress], live: LiveResource, entry: HostEntry
     ) -> ExpectedAccess:
         snapshot = self._snapshot
-        claims = written_access.read_sources(sources, entry, snapshot, self._settings).combined
+        written = written_access.read_sources(sources, entry, snapshot, self._settings)
+        claims = written.combined
         obstacles: list[Stop] = []
         unseen = written_access.find_unseen_annotations(entry, sources)
         access = NO_ACCESS
@@ -93,17 +95,25 @@ class WrittenAccessReader:
             obstacles += (problem.stop for _, problem in flaws)
             claims = checked.claims
             access = self._merge_access(claims, live, entry)
-        obstacles += self._find_unclear_protections(sources, claims, live)
+        obstacles += self._find_unclear_protections(claims)
+        unmet_keys = list(_find_unmet_keys(sources, claims, live))
         options = [claim.options for claim in claims]
         sso = access_merge.needs_sso(options, access) or (entry.sso and Part.SSO in unseen)
         if self._settings.default_login and not any(map(logins.decides_login, options)):
             sso = self._needs_default_login(sources, live, entry)
         access = self._fill_unnamed_parts(access, entry, unseen)
         is_blocked = any(source_options.block_access for source_options in options)
+        policy = make_declared_policy(access, sso=sso, blocked=is_blocked)
+        reduced = None
+        if obstacles and not unmet_keys:
+            sides = [claim.options for claim in written.separate]
+            if all(map(self._can_compare, sides)):
+                reduced = further_ways.compute_reduced_policy(policy, sides, sources)
         return ExpectedAccess(
-            policy=make_declared_policy(access, sso=sso, blocked=is_blocked),
+            policy=policy,
+            reduced=reduced,
             requires_login=any(source_options.require_login for source_options in options),
-            obstacles=tuple(obstacles),
+            obstacles=(*obstacles, *unmet_keys),
             outdated=_find_outdated_credentials(access, live, self.memory),
         )
 
@@ -145,20 +155,33 @@ class WrittenAccessReader:
         # The register is written first, so it lacks a part that a failed write has left in place.
         return access.with_defaults(self.memory.find_access_to_clear(entry.host))
 
-    def _find_unclear_protections(
-        self, sources: Sequence[Ingress], claims: Sequence[Claim], live: LiveResource
-    ) -> Iterator[Stop]:
+    def _can_compare(self, options: IngressOptions) -> bool:
+        """Say whether the target shows each part by which a source limits who passes `sso`."""
+        access = options.access
+        if self._snapshot.schema.access:
+            return True
+        if options.protection_unreadable or (access.protects and not options.sso):
+            return False
+        return not (access.roles or access.users or access.rules or access.private)
+
+    def _find_unclear_protections(self, claims: Sequence[Claim]) -> Iterator[Stop]:
         """Yield each protection that is invalid, misspelt, or unknown to the target."""
         for claim in claims:
             if claim.options.protection_unreadable and claim.options.unusable:
                 yield claim.options.unusable.stop
-            yield from wrong_keys.find_unmet_keys(claim.ingress, claim.options, live.policy)
-        # A Gateway that has routes makes no claim of its own.
-        for source in sources:
-            if source.kind == names.GATEWAY:
-                yield from wrong_keys.find_unmet_refusals(source, live.policy)
         for _, message in target_limits.find_unsupported_protections(claims, self._snapshot.schema):
             yield Stop(Reason.PROTECTION_UNSUPPORTED, message)
+
+
+def _find_unmet_keys(
+    sources: Sequence[Ingress], claims: Sequence[Claim], live: LiveResource
+) -> Iterator[Stop]:
+    for claim in claims:
+        yield from wrong_keys.find_unmet_keys(claim.ingress, claim.options, live.policy)
+    # A Gateway that has routes makes no claim of its own.
+    for source in sources:
+        if source.kind == names.GATEWAY:
+            yield from wrong_keys.find_unmet_refusals(source, live.policy)
 
 
 def read_deployed_access(live: LiveResource, entry: HostEntry, memory: Memory) -> ExpectedAccess:
