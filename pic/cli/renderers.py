@@ -36,11 +36,27 @@ def _choose_renderer_class(
         return of_job
     if environment.get("PIC_INPUT_VERB") == "diff":
         return PullRequestRenderer
+    stack = _find_stack(options)
+    if not stack:
+        return Renderer
+    return project_file.find_schedule(Path(), stack) or Renderer
+
+
+def _find_stack(options: argparse.Namespace) -> str:
+    """Return the named stack, or the only one of the project; else empty."""
     stack = getattr(options, "stack", None)
     names = [shorten_stack_name(stack)] if stack else list_stacks(Path())
-    if len(names) != 1:
-        return Renderer
-    return project_file.find_schedule(Path(), names[0]) or Renderer
+    return names[0] if len(names) == 1 else ""
+
+
+def _checks_protection(options: argparse.Namespace, kind: type[Renderer]) -> bool:
+    """Say whether this run or the stack's schedule has the flag, which older workflows lack."""
+    if getattr(options, "check_protection", False):
+        return True
+    if not kind.is_scheduled:
+        return False
+    _, workflow = project_file.read_schedule_with_own_state(Path(), _find_stack(options))
+    return "--check-protection" in workflow
 
 
 def choose(
@@ -66,6 +82,7 @@ def choose(
         if namespace is None:
             namespace = pod_wording.USUAL_NAMESPACE
         renderer = pod_wording.make_pod_renderer(renderer, environment, namespace)
+    renderer = replace(renderer, checks_protection=_checks_protection(options, kind))
     variable = credentials.choose_pihole_variable(environment)
     is_offline = getattr(options, "offline", False)
     wording.set_renderer(replace(renderer, password_variable=variable, is_offline=is_offline))

@@ -53,6 +53,8 @@ class Renderer:
         stack_flags: The flags with which the user has named the stack, such as `--stack prod`.
         password_variable: The variable in which the user has given the password of Pi-hole.
         is_offline: Whether the run reads only files, and so may have no settings at all.
+        checks_protection: Whether the user deploys with `--check-protection`, which repairs edits
+            from the dashboard without `--full`.
         is_component: Whether the user has a `pic.Exposure`, and so no stack file and no `pic up`.
         is_scheduled: Whether a scheduled job deploys, so that no command line can be copied for it.
     """
@@ -64,6 +66,7 @@ class Renderer:
     stack_flags: str = ""
     password_variable: str = credentials.PIHOLE_PASSWORD
     is_offline: bool = False
+    checks_protection: bool = False
 
     def with_stack(self, stack: str) -> Self:
         """Return a renderer that names the stack, even if the user has not."""
@@ -126,7 +129,7 @@ class Renderer:
             case Approve(digest):
                 return f"run {self.format_approval(digest)}"
             case Deploy(flags):
-                return f"run {self.format_command('up', flags)}"
+                return f"run {self._format_deployment(flags)}"
             case Set(key, value):
                 return f"set {self.name_setting(key)}" + (f" to {value}" if value else "")
             case Init(_, flags):
@@ -146,6 +149,11 @@ class Renderer:
                 return "use the site as it is"
             case _:
                 assert_never(remedy)
+
+    def _format_deployment(self, flags: str) -> str:
+        if flags == "--full" and self.checks_protection:
+            flags = "" if self.is_scheduled else "--check-protection"
+        return self.format_command("up", flags)
 
 
 class PlainPulumi(Renderer):

@@ -255,6 +255,7 @@ class HostReading:
         detail: None in that case too, and below `DetailLevel.SETTINGS`.
         problem: Why pic does not know who passes; empty if it does.
         failure: Why Pangolin did not answer a request that the key may send; empty if it did.
+        is_final: Whether pic does not ask again in spite of a problem.
     """
 
     question: Question
@@ -263,6 +264,7 @@ class HostReading:
     detail: Detail | None = None
     problem: str = ""
     failure: str = ""
+    is_final: bool = False
 
     def covers(self, question: Question) -> bool:
         """Say whether this reading has every part that a question asks for, to save a new one."""
@@ -271,6 +273,8 @@ class HostReading:
             return False
         if question.level >= DetailLevel.SETTINGS and asked.managed != question.managed:
             return False
+        if self.is_final:
+            return True
         # A reading that failed in other parts still answers for the block and the rules.
         if self.problem and self.policy and question.level is DetailLevel.RULES:
             return self.policy.is_read(Part.BLOCKED) and self.policy.is_read(Part.RULES)

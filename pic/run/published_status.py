@@ -32,12 +32,18 @@ class Poller:
     Args:
         context: What the run has read and planned.
         mode: Decides how much is read of each host that the run has not written.
+        known: The readings that the first poll need not repeat.
     """
 
-    def __init__(self, context: RunContext, mode: ReadMode = ReadMode.REPORT) -> None:
+    def __init__(
+        self,
+        context: RunContext,
+        mode: ReadMode = ReadMode.REPORT,
+        known: Mapping[ResourceId, HostReading] | None = None,
+    ) -> None:
         self._context = context
         self._mode = mode
-        self._reusable_readings: Mapping[ResourceId, HostReading] = {}
+        self._reusable_readings = known or {}
 
     def read(self) -> StatusReport:
         """Ask the operator or Pangolin again, and return the status report of the stack's hosts.

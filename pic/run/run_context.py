@@ -268,11 +268,16 @@ def replan_as_pic_up(context: RunContext) -> RunContext:
     published = context.snapshot.published
     if published is None:
         return context
-    # Start from a snapshot without readings. The reader takes the readings that `pic up` needs from
+    return replan_from_readings(context, ReadOptions(), published.readings)
+
+
+def replan_from_readings(
+    context: RunContext, read_options: ReadOptions, readings: Mapping[ResourceId, HostReading]
+) -> RunContext:
+    """Return the context of a run that reads less than `readings` have."""
+    # Start from a snapshot without readings. The reader takes the readings that the run needs from
     # its cache, `recent`, and sends no new request.
-    detail_reader = replace(
-        context.detail_reader, read_options=ReadOptions(), recent=published.readings
-    )
+    detail_reader = replace(context.detail_reader, read_options=read_options, recent=readings)
     without_readings = with_readings(context, {}).snapshot
     return _replan_context(replace(context, detail_reader=detail_reader), without_readings)
 

@@ -30,6 +30,7 @@ from pic.planning.guard import refusals as guard
 from pic.run import fingerprint, run_context
 from pic.run.plan_log import LogLine
 from pic.run.run_context import RunContext
+from pic.run.survey import Readings, Survey, read_survey
 
 if TYPE_CHECKING:
     from pic.engine.drive.engine import Engine
@@ -54,12 +55,25 @@ class ProtectionCheck:
 
 @dataclass
 class RunOutcome:
-    """The content of `--report` for a run, also for one that ends with an error."""
+    """The content of `--report` for a run, also for one that ends with an error.
+
+    Attributes:
+        survey: What `--check-protection` has read before the run; None once it is out of date.
+        attempted: The hosts and records that the engine may have changed; None if it has not run.
+    """
 
     context: RunContext | None = None
     result: DeployResult | None = None
     for_watcher: list["LogLine"] = field(default_factory=list)
     protection: ProtectionCheck | None = None
+    survey: Survey | None = None
+    attempted: frozenset[str] | None = None
+
+    def select_untouched_readings(self) -> Readings:
+        """Return what the survey has of the hosts that the run has not tried to change."""
+        if self.survey is None:
+            return {}
+        return self.survey.select_readings(without=self.attempted or ())
 
 
 def select_idle_warnings(context: RunContext) -> list[Notice]:
@@ -131,6 +145,7 @@ def read_and_plan(
     *,
     read_options: ReadOptions | None = None,
     deploys: bool = True,
+    survey_for: RunOutcome | None = None,
 ) -> tuple["Engine", RunContext]:
     """Read the settings, the cluster and the targets, and plan; also return the engine.
 
@@ -139,6 +154,7 @@ def read_and_plan(
         environment: The environment of this process.
         read_options: What to read for, if that is more than a plan.
         deploys: False for a verb that only reviews, and so needs no right to Secrets.
+        survey_for: Gets a survey of all hosts, from which the plan is then made.
 
     Raises:
         SettingsError: The settings are invalid.
@@ -157,10 +173,16 @@ def read_and_plan(
     engine.prefetch_outputs()
     make_progress_reporter(options)("reading the cluster")
     transport = listing.connect_to_cluster(access)
-    context = run_context.read_and_plan(
-        run_config, transport, environment, read_options=read_options, deploys=deploys
-    )
+    survey = read_survey(run_config, transport, environment, known={}) if survey_for else None
+    if survey:
+        context = survey.plan_deployment(read_options or ReadOptions())
+    else:
+        context = run_context.read_and_plan(
+            run_config, transport, environment, read_options=read_options, deploys=deploys
+        )
     guard.check_cluster(context.snapshot.cluster_id, settings, access.pinned.place)
+    if survey_for:
+        survey_for.survey = survey
     engine.hosts = context.size
     return engine, context
 

@@ -24,6 +24,7 @@ from pic.model.problems import ReadyState
 from pic.planning.detail_levels import ReadMode
 from pic.run import https_probe, pending_deletions, provenance, published_status
 from pic.run.run_context import RunContext
+from pic.run.survey import Readings
 
 __all__ = ["deploy", "prepare_engine", "start_module_imports"]
 
@@ -36,6 +37,7 @@ def deploy(
     record: RunOutcome,
 ) -> int:
     """Deploy the plan of a run, and return the exit code."""
+    surveyed_readings = context.detail_reader.recent
     # If a host needs an object to be gone, wait a moment, and read and plan again.
     context = pending_deletions.wait_and_replan(
         context, environment, Clock(partial(common.print_message, options))
@@ -44,11 +46,17 @@ def deploy(
     dialogue = asking.Dialogue(options, environment, engine.stack)
     with _confirm_plan_and_lock(engine, context, dialogue) as final:
         context = final.context
+        if context.detail_reader.recent is not surveyed_readings:
+            record.survey = None  # The run has started over, as after another run's changes.
+        if final.may_deploy:
+            record.attempted = context.changes.names
         prepare_engine(engine, context, options, environment)
         conclusion.log_start(context)
         tell = deploying.make_progress_reporter(options)
         warn = partial(common.print_message, options)
         result = driver.deploy(engine, final, tell, full=options.full, warn=warn)
+    # The engine compares with its state, so it may take steps that the plan does not have.
+    record.attempted = context.changes.names | result.outcome.begun if result.outcome else None
 
     # With a target partly unread the other hosts are done, but the run is no success.
     result = replace(result, unread_targets={**context.partly_unread, **result.unread_targets})
@@ -60,7 +68,7 @@ def deploy(
     )
     _report_deployment(output, final, context, result)
     if options.wait:
-        _wait_for_hosts(context, options, environment)
+        _wait_for_hosts(context, options, environment, record.select_untouched_readings())
     return HELD if result.changes.held and not options.allow_held else 0
 
 
@@ -128,7 +136,10 @@ def _show_counts(options: argparse.Namespace, counts: str) -> None:
 
 
 def _wait_for_hosts(
-    context: RunContext, options: argparse.Namespace, environment: Mapping[str, str]
+    context: RunContext,
+    options: argparse.Namespace,
+    environment: Mapping[str, str],
+    known: Readings,
 ) -> None:
     """Wait until the operator, or Pangolin itself, reports every planned host as ready.
 
@@ -140,7 +151,7 @@ def _wait_for_hosts(
     keys = [resource.key for resource in context.plan.resources if resource.host not in kept_down]
     # A probe is judged by the block and the rules that are in force.
     mode = ReadMode.REPORT if options.probe else ReadMode.PLAN
-    read: https_probe.Read = published_status.Poller(context, mode).read
+    read: https_probe.Read = published_status.Poller(context, mode, known).read
     if options.probe:
         prober = https_probe.make_prober(proxy=choose_proxy(environment))
         read = partial(https_probe.read_and_probe, read, prober)

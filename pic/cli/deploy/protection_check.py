@@ -1,7 +1,7 @@
 """Fails `pic up --check-protection` if a protection is not in force after the run.
 
-A run reads little of a host that it does not change, so the check reads all hosts again. It judges
-nothing itself: the rows of `pic status` say which protections are at risk.
+The run has read every host before it deployed, so the check reads again only what the run has tried
+to change. It judges nothing itself: the rows of `pic status` say which protections are at risk.
 """
 
 import argparse
@@ -17,14 +17,11 @@ from pic.core import logs, wording
 from pic.core.errors import FailedError, InterruptedRunError, PicError, SettingsError, TargetError
 from pic.core.text import make_visible
 from pic.model.problems import Link, Risk
-from pic.planning.decision_log import FullDecisionLog
-from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.report.layout.blocks import Block, format_count, format_section, format_sentence
-from pic.run import published_status, readers
-from pic.run.readers import DetailReader, Reading
-from pic.run.run_context import RunContext, gather_context
-from pic.settings.kinds import RESOURCE
+from pic.run import published_status
+from pic.run.run_context import RunContext
+from pic.run.survey import Survey, read_survey
 
 
 def deploy_and_check(
@@ -76,18 +73,13 @@ def _check_hosts(
 def _read_and_check(
     options: argparse.Namespace, environment: Mapping[str, str], record: RunOutcome
 ) -> ProtectionCheck:
-    _, config = common.load_deployable_stack(options, environment)
-    settings = config.settings
-    access = listing.resolve_access(settings, environment)
-    transport = listing.connect_to_cluster(access)
-    raw = readers.read_raw_snapshot(transport, settings, environment)
-    snapshot = readers.assemble_snapshot(raw)
-    guard.check_cluster(snapshot.cluster_id, settings, access.pinned.place)
-    # As in the run, a Secret that the account may not read counts as unusable.
-    details = DetailReader(environment, read_options=ReadOptions(ReadMode.REPORT), deploys=True)
-    context = gather_context(config, Reading(snapshot, transport, details), FullDecisionLog)
+    survey = record.survey
+    # During a wait, an operator may confirm a host although the run has changed nothing.
+    if survey is None or record.attempted is not None or options.wait:
+        survey = _read_again(options, environment, record)
+    context = survey.context
     report = published_status.build_report(
-        context, raw.objects.get(RESOURCE, ()), just_written=_collect_written_hosts(record)
+        context, survey.objects, just_written=_collect_written_hosts(record)
     )
 
     hosts = [_build_block(row) for row in report.rows if row.risks]
@@ -95,6 +87,17 @@ def _read_and_check(
     if hosts or unread:
         return ProtectionCheck(hosts, _make_error(hosts, unread))
     return ProtectionCheck(success=_describe_success(context, report.rows))
+
+
+def _read_again(
+    options: argparse.Namespace, environment: Mapping[str, str], record: RunOutcome
+) -> Survey:
+    _, config = common.load_deployable_stack(options, environment)
+    access = listing.resolve_access(config.settings, environment)
+    transport = listing.connect_to_cluster(access)
+    cluster_id = listing.read_cluster_id(transport, config.settings)
+    guard.check_cluster(cluster_id, config.settings, access.pinned.place)
+    return read_survey(config, transport, environment, record.select_untouched_readings())
 
 
 def _collect_written_hosts(record: RunOutcome) -> set[str]:

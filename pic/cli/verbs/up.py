@@ -73,8 +73,8 @@ def add(verbs: common.Verbs) -> None:
     verb.add_argument(
         "--check-protection",
         action="store_true",
-        help=f"after the run, read every host as {pic} status does, and exit with code 6 if a"
-        " protection is not in force or cannot be verified",
+        help=f"read every host as {pic} status does, repair what differs, and exit with code 6 if"
+        " a protection is still not in force or cannot be verified",
     )
     verb.add_argument("--report", metavar="FILE", help="write what happened to a file, as JSON")
     verb.add_argument(
@@ -151,7 +151,10 @@ def plan_and_deploy(
     """Read, plan, guard, deploy and report; return the exit code."""
     from pic.engine.drive import idle_run  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
 
-    engine, context = deploying.read_and_plan(options, environment, read_options=read_options)
+    survey_for = record if options.check_protection else None
+    engine, context = deploying.read_and_plan(
+        options, environment, read_options=read_options, survey_for=survey_for
+    )
     engine.read_obstacles().require_none(engine.stack)
 
     # Most scheduled runs end here: they have nothing to deploy and nothing to report.

@@ -222,14 +222,16 @@ class Outcome:
         """The hosts and the ids of the records for which the engine has taken a step."""
         return self.find_succeeded_names(*(op for op in self.steps if op not in UNCHANGED))
 
+    @property
+    def begun(self) -> frozenset[str]:
+        """The same, with those whose step has failed or has not ended."""
+        urns = (urn for op in self.steps if op not in UNCHANGED for urn in self.steps[op])
+        return frozenset(map(_parse_subject_name, urns))
+
     def find_succeeded_names(self, *operations: str) -> frozenset[str]:
         """Return the hosts and the ids of the records for which one of the operations succeeded."""
         urns = (urn for op in operations for urn in self.find_succeeded_urns(op))
-        # The name of an untracked host has its object after the host.
-        return frozenset(
-            parse_resource_name(urn).partition("/")[0] if is_host(urn) else parse_resource_name(urn)
-            for urn in urns
-        )
+        return frozenset(map(_parse_subject_name, urns))
 
     def find_succeeded_urns(self, operation: str) -> set[str]:
         """Return the URNs for which a step of an operation has ended, and no step has failed."""
@@ -333,6 +335,12 @@ class AbortedError(EngineError):
     def __init__(self, message: str, outcome: Outcome) -> None:
         super().__init__(message)
         self.outcome = outcome
+
+
+def _parse_subject_name(urn: str) -> str:
+    name = parse_resource_name(urn)
+    # The name of an untracked host has its object after the host.
+    return name.partition("/")[0] if is_host(urn) else name
 
 
 def _is_pardoned(urn: str, failure: Failure) -> bool:

@@ -177,6 +177,9 @@ def _narrow_reading(earlier: HostReading, question: Question) -> HostReading:
     policy = earlier.policy.with_parts_from(policies.build_listed_policy(question.row), unasked)
     if question.level in _LISTS:
         return HostReading(question, earlier.at, policy, failure=_find_read_failure(policy))
+    if earlier.detail is None:
+        # Only the level WHOLE goes on to the policy after Pangolin has refused the settings.
+        return replace(earlier, question=question, policy=None)
     return replace(earlier, question=question, policy=policy)
 
 

@@ -269,7 +269,7 @@ def count_requests(lab, **options):
     return len(lab.server.log) - before
 
 
-def test_a_pangolin_that_fails_only_after_the_run_fails_the_job(lab):
+def test_a_pangolin_that_answers_only_for_its_lists_fails_the_job(lab):
     of_run = count_requests(lab, without=FLAG)
     lab.server.luck = Luck(Fail(of="request", after=of_run, status=503, effect=False, once=False))
 
@@ -277,6 +277,20 @@ def test_a_pangolin_that_fails_only_after_the_run_fails_the_job(lab):
 
     assert code == 5
     assert says(summary, "pangolin-api", "not read")
+
+
+def test_status_advises_a_full_run_only_if_the_schedule_lacks_the_flag(lab):
+    lab.expose("team", sso_roles="Ops")
+    run_schedule(lab)
+    lab.server.ask("POST", f"/resource/{lab.ids[host('team')]}/roles", {"roleIds": []})
+    file = lab.site.folder / pipeline_files.find_single_workflow_path("github", "schedule", "prod")
+    workflow = file.read_text().replace(FLAG, f"--state-namespace=pic {FLAG}")
+
+    file.write_text(workflow)
+    assert "Run the scheduled job\n" in lab.pic("status").out
+
+    file.write_text(workflow.replace(FLAG, ""))
+    assert "--full" in lab.pic("status").out
 
 
 def test_the_hosts_are_not_judged_by_another_cluster(lab):
@@ -298,6 +312,7 @@ def test_the_name_of_a_role_is_neither_a_command_nor_markdown(lab):
     assert lab.up(acknowledge=held["digest"]).code == 0
     role = lab.server.store.role("home", "a\n::error::b\r# c\x1b[2J")
     lab.server.ask("POST", f"/resource/{lab.ids[WIKI]}/roles", {"roleIds": [role]})
+    fail_next_write(lab)
 
     code, log, summary = run_schedule(lab)
 
@@ -318,4 +333,4 @@ def test_a_pod_gets_the_result_as_the_last_line_of_its_log(lab):
 
 
 def test_the_check_costs_the_requests_that_the_manual_names(lab):
-    assert count_requests(lab) - count_requests(lab, without=FLAG) == 6 + 2 * 4
+    assert count_requests(lab) - count_requests(lab, without=FLAG) == 3 + 2 * 4
