@@ -16,6 +16,7 @@ from tests.histories.asks import Tenants
 from tests.histories.blocks import Blocks
 from tests.histories.exceptions import Excuse
 from tests.histories.external_names import ExternalNames
+from tests.histories.false_alarms import FalseAlarms
 from tests.histories.intruders import Intruders
 from tests.histories.invariants import ENDS_WELL
 from tests.histories.logins import Logins
@@ -94,6 +95,7 @@ class World:
         self._members = Members(self.tenants, self.referee)
         self._revocations = Revocations(self.tenants, self.referee)
         self._intruders = Intruders(self.tenants, self.referee, self._revocations)
+        self._false_alarms = FalseAlarms(self.tenants, self.referee, self._revocations)
         # By stack: the host that its last deployment could take over.
         self._taken = {}
         self._second_names = SecondNames(self.tenants, self.referee)
@@ -121,6 +123,7 @@ class World:
         self.counts.update(step.kinds)
         self.trace.append(repr(step))
         self.site.pause(seconds=10)
+        self._false_alarms.note_step(step)
         known = len(self.violations)
         name = re.sub("(?=[A-Z])", "_", type(step).__name__).lower()
         if isinstance(step, steps.Up):
@@ -143,13 +146,15 @@ class World:
         return self.site.ask(stack, self._begin(stack), *words)
 
     def check_intruders(self):
-        """Run `pic status` for each stack with a host that admits someone against its sources."""
+        """Run `pic status` for each stack that must raise an alarm, or might raise a false one."""
         # The start of a verb would make the referee decide whose a renamed resource is.
         if any(map(self.referee.renamed.is_hidden, steps.WORDS)):
             return
         for stack in self._namespaces:
             settings, taken = self._begin(stack), self._taken.get(stack, "")
-            if not self._intruders.find(taken=taken, has_register=self._registers.is_seen(stack)):
+            has_register = self._registers.is_seen(stack)
+            has_intruders = self._intruders.find(taken=taken, has_register=has_register)
+            if not (has_intruders or (has_register and self._false_alarms.is_due())):
                 continue
             if taken:
                 settings["takeOver"] = [full_name(taken)]
@@ -163,6 +168,8 @@ class World:
         held, has_register = Result(code).with_report(status).held, self._registers.is_seen(stack)
         intruders = self._intruders.find(taken=taken, has_register=has_register, held=held)
         self._intruders.check(intruders, status, code)
+        if has_register:
+            self._false_alarms.check(status, held)
 
     def _heard(self, moment):
         request, known = moment.after, len(self.violations)
@@ -522,6 +529,7 @@ class World:
         for judge in (*own, self._external_names, self.referee.edits, self.referee.renamed):
             judge.deployed(result, is_done=self._is_undisturbed)
         self._intruders.deployed(result, is_done=self._is_undisturbed)
+        self._false_alarms.deployed(result, is_done=self._is_undisturbed)
         self.referee.tenancy.deployed(result, is_done=is_done)
         self._outages.deployed(luck.unread, result, review)
         self._advice.deployed(result, is_done=self._is_undisturbed)

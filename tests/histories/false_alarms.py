@@ -1,0 +1,111 @@
+"""Checks that `pic status` calls no protection missing at a host that is as its annotations say.
+
+The annotations must be valid, and pic must be able to read the register and all of the host. These
+hosts are not judged:
+
+1. A password may have been written since pic deployed it, even with the same value. Pangolin never
+   shows the value.
+2. The resource has lost pic's identifier, so that pic cannot tell who has set its members.
+3. Something else asks for protection: `pic:defaultLogin`, a held change, or the host's proxy.
+"""
+
+from tests.histories import serving, steps
+from tests.histories.doors import LOCKS, OPEN
+from tests.histories.steps import WORDS, full_name
+
+INVARIANT = 4
+CHECKED = "a status is checked while a protected host matches"
+_ALWAYS_SET = ("blocked", "private", "sso", "rules")
+_OPTIONAL = ("roles", "users", "whitelist", *LOCKS)
+_REWRITING = (steps.Secret, steps.Restore, steps.Rebuild, steps.Lose)
+# A status after every step would slow a search down, and most steps leave no host that matches.
+_WORTH_A_STATUS = (steps.Up, steps.Settle, steps.Edit, steps.Leave, steps.RenameRole)
+
+
+class FalseAlarms:
+    """Knows the hosts whose passwords pic can vouch for, and those that have had a filter."""
+
+    def __init__(self, tenants, referee, revocations):
+        self._tenants, self._referee, self._revocations = tenants, referee, revocations
+        self._confirmed, self._filtered, self._step = set(), set(), None
+
+    def note_step(self, step):
+        self._step = step
+        if isinstance(step, _REWRITING):
+            self._confirmed.clear()
+
+    def deployed(self, result, *, is_done):
+        if not is_done:
+            self._confirmed.clear()
+        for host in WORDS:
+            if self._has_filter(host):
+                self._filtered.add(host)
+            case = self._referee.cases[host]
+            live = case.live(self._referee.sights[host])
+            if is_done and live and not (case.may_be_kept(live) or full_name(host) in result.held):
+                self._confirmed.add(host)
+
+    def is_due(self):
+        """Say whether a search should run `pic status` after the last step."""
+        if not isinstance(self._step, _WORTH_A_STATUS):
+            return False
+        return any(door != OPEN for _, door in self._find_matching(held={}))
+
+    def check(self, status, held):
+        """Check the JSON of `pic status`. `held` has the verdicts that wait, by full name."""
+        for host, door in self._find_matching(held):
+            self._referee.met[CHECKED] += door != OPEN
+            alarms = [
+                ("status raises a false alarm", f"{problem.get('message')} at {door}")
+                for row in status.get("resources", ())
+                if row["host"] == full_name(host)
+                for problem in row["problems"]
+                if problem.get("protection") == "not-in-force"
+            ]
+            self._referee.report(INVARIANT, host, alarms)
+
+    def _find_matching(self, held):
+        if self._referee.forbidden:
+            return
+        for host in WORDS:
+            case, sight = self._referee.cases[host], self._referee.sights[host]
+            live = case.live(sight)
+            if live is None or sight.lives[1:] or case.record.lost or case.record.is_moving:
+                continue
+            if self._has_other_demand(case, live, held.get(full_name(host))):
+                continue
+            statements = self._revocations.read_binding(case, live).values()
+            written = [each for each in statements if each.parts or each.doubted] or statements
+            if written and all(self._matches(case, each, live.door) for each in written):
+                yield host, live.door
+
+    def _has_filter(self, host):
+        return any(route.filter for route in serving.anywhere(self._tenants, host))
+
+    def _has_other_demand(self, case, live, verdicts):
+        asks = case.own(live)
+        if not asks or any(ask.is_unclear or ask.is_unmet for ask in asks):
+            return True
+        has_neighbour = any(host == case.host for _, host in self._tenants.beside)
+        if any(ask.is_proxied for ask in asks) and has_neighbour:
+            return True
+        if all(ask.door.has_login for ask in asks) and not live.door.rules:
+            return False
+        if case.host in self._filtered or self._has_filter(case.host):
+            return True
+        if any(ask.door.has_login for ask in asks):
+            return False
+        # A kept host has to meet the login that pic has deployed.
+        return verdicts or case.settings.get("defaultLogin") or case.may_be_kept(live)
+
+    def _matches(self, case, statement, door):
+        if statement.invalid or statement.doubted:
+            return False
+        if statement.parts & LOCKS.keys() and case.host not in self._confirmed:
+            return False
+        # A user who has left stays on the resource, and does not get in.
+        door = door.but(users=door.users.intersection(self._tenants.users.values()))
+        asked = OPEN.but(**statement.values)
+        left_to_dashboard = case.record.edited.keys() - case.record.named - statement.parts
+        parts = (*_ALWAYS_SET, *(part for part in _OPTIONAL if part not in left_to_dashboard))
+        return all(getattr(door, part) == getattr(asked, part) for part in parts)
