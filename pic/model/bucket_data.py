@@ -53,6 +53,7 @@ def serialise(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
             access=replace(entry.access, emails=None, rules=None),
             dropped_denials=(),
             rules_while_open=None,
+            displaced_rules=None,
         )
         if isinstance(entry, HostEntry) and entry.host in lists
         else entry
@@ -170,6 +171,7 @@ def _serialise_host(entry: HostEntry) -> dict[str, object]:
         formerAnnotations=dict(sorted(entry.former_annotations.items())),
         dropped=_serialise_rules(entry.dropped_denials or None),
         whileOpen=_serialise_rules(entry.rules_while_open),
+        displaced=_serialise_rules(entry.displaced_rules),
         since=entry.since,
         serial=entry.serial,
         gone=entry.gone,

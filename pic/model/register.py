@@ -180,6 +180,7 @@ class HostEntry(HostOrPort):
         dropped_denials: The live `deny` rules that the last write was to remove.
         rules_while_open: pic's rules before the last write, if that was to give a public host its
             first password or allow list; else None.
+        displaced_rules: pic's own rules, while `access` has a whole list from the dashboard.
         former_sources: What `annotations` has lost while the host is kept or held. It still shows
             which source has set which part, but `pic:autoApprove` compares no edit with it.
     """
@@ -221,6 +222,7 @@ class HostEntry(HostOrPort):
     rules_while_open: tuple[AccessRule, ...] | None = None
     former_sources: AccessAnnotations = field(default_factory=dict)
     opened_behind_block: bool = False
+    displaced_rules: tuple[AccessRule, ...] | None = None
 
     @property
     def recorded_sources(self) -> AccessAnnotations:
@@ -254,6 +256,8 @@ class HostEntry(HostOrPort):
         """
         if self.access.rules is None:
             return None
+        if self.displaced_rules is not None:
+            return self.displaced_rules
         return tuple(rule for rule in self.access.rules if rule not in self.unmanaged.rules)
 
     @property

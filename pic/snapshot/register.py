@@ -336,6 +336,7 @@ def _parse_host_entry(host: str, value: Raw, packed: object) -> Iterator[HostEnt
         former_annotations=_parse_annotations(parse_map(value, "formerAnnotations")),
         dropped_denials=access.from_json(parse_map(value, "dropped")).rules or (),
         rules_while_open=access.from_json(parse_map(value, "whileOpen")).rules,
+        displaced_rules=access.from_json(parse_map(value, "displaced")).rules,
     )
 
 

@@ -14,6 +14,7 @@ from operator import attrgetter
 from pic.model import serialise
 from pic.model.access_control import unmanaged
 from pic.model.access_control.policy import OPEN, AccessPolicy, make_declared_policy
+from pic.model.access_control.rule_lists import Rules
 from pic.model.names import GATEWAY
 from pic.model.plan import LiveResource, Plan, Record, Resource, make_record_id
 from pic.model.register import (
@@ -58,6 +59,7 @@ _UNVERSIONED = (
     "former_sources",
     "dropped_denials",
     "rules_while_open",
+    "displaced_rules",
 )
 # Returns the fields of an entry whose change raises its serial.
 _CONTENT_GETTERS = {
@@ -117,6 +119,7 @@ class RegisterBuilder:
         unclear_requirements: As in `Desired`.
         bypasses: The fields `second_name_of` and `bypassed` of each live host that has them.
         opened_behind_blocks: The hosts whose entry gets `opened_behind_block`.
+        displaced_rules: The field of that name of each entry that has it, by host.
     """
 
     memory: Memory
@@ -145,6 +148,7 @@ class RegisterBuilder:
     unclear_requirements: Collection[str] = ()
     bypasses: Mapping[str, tuple[str, Barrier]] = field(default_factory=dict)
     opened_behind_blocks: Collection[str] = ()
+    displaced_rules: Mapping[str, Rules] = field(default_factory=dict)
 
     def build(
         self,
@@ -312,6 +316,7 @@ class RegisterBuilder:
             second_name_of=second_name_of,
             bypassed=bypassed,
             opened_behind_block=host in self.opened_behind_blocks,
+            displaced_rules=self.displaced_rules.get(host),
         )
         if registered and lives and lives[0].is_observed:
             is_confirmed = self.memory.is_confirmed(host)
