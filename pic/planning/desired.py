@@ -7,7 +7,7 @@ from typing import NamedTuple, Protocol
 from pic.model.access_control.coverage import Coverage, measure_coverage
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.ingress import Ingress, Key
-from pic.model.notices import Problem, Ref, Stop
+from pic.model.notices import Notice, Problem, Ref, Stop
 from pic.model.plan import LiveResource, Record, Resource
 
 
@@ -136,6 +136,8 @@ class Desired:
         rerouted: The hosts whose object changes its namespace, because their Gateway changes.
         gateways: The Gateways through which a namespace claims a host, by namespace and host.
         behind_proxy: The sources of each host that leads to a proxy.
+        list_blocks: The warning for each host whose planned access would bypass an address list of
+            its proxy, and which is planned with a block for that reason alone.
         closed_ports: Namespace and name of each port whose Service asks for protection or is off.
         named_by: The sources that name each host, including those that pic ignores.
         perhaps_wanted: The ids of live DNS records that may belong to an unreadable source.
@@ -167,6 +169,7 @@ class Desired:
     rerouted: frozenset[str] = frozenset()
     gateways: Mapping[Key, Collection[str]] = field(default_factory=dict)
     behind_proxy: Mapping[str, Sequence[Ref]] = field(default_factory=dict)
+    list_blocks: Mapping[str, Notice] = field(default_factory=dict)
     closed_ports: frozenset[Key] = frozenset()
     named_by: Mapping[str, Sequence[Ingress]] = field(default_factory=dict)
     perhaps_wanted: frozenset[str] = frozenset()

@@ -154,7 +154,7 @@ def test_a_hold_names_the_setting_that_then_deploys_it(lab, way):
         ({}, "password", True, WEBHOOK),
         ({}, "password", True, PASSWORD),
         ({}, "password", True, SSO),
-        (SSO, "roles", ("Devs",), {"sso_roles": "Ops"}),
+        (PASSWORD, "roles", ("Devs",), {"sso_roles": "Ops"}),
         (SSO, "rules", ("deny path /admin/*",), SSO | WEBHOOK),
         (PRIVATE, "client", True, SSO | {"visibility": "public"}),
     ],

@@ -29,6 +29,11 @@ def summarise(sources: Iterable[Ingress]) -> AccessAnnotations:
     return {hash_source(source.about): _summarise_source(source) for source in sources}
 
 
+def hash_empty_list() -> str:
+    """Return the short form of an annotation whose value is `[]`."""
+    return _make_short_hash()
+
+
 def _summarise_source(source: Ingress) -> dict[str, str]:
     options = annotations.read(source.annotations, source.labels, source.namespace)
     if options is annotations.NO_OPTIONS:

@@ -1,13 +1,14 @@
 """Decides which widenings an edited annotation asks for, so that `pic:autoApprove` deploys them.
 
 The register has the annotations with which each host's access was last deployed. A widening is
-explicit if an owner's Ingress or route has since added or changed the annotation that asks for
-it, and nothing else may have caused it. Any other widening gets an objection, which its hold shows.
-docs/held-changes.md has the table.
+explicit if an owner's Ingress or route has since added, changed or restored the annotation that
+asks for it, and nothing else may have caused it. Any other widening gets an objection, which its
+hold shows. docs/held-changes.md has the table.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pic.core import wording
@@ -18,13 +19,21 @@ from pic.model.access_control.widening import (
     Widening,
     find_widenings,
     find_widenings_to_approve,
+    is_admitted,
+    restrict_policy,
 )
 from pic.model.ingress import Ingress
 from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import AccessAnnotations, hash_source
 from pic.planning.desired import Desired
-from pic.planning.guard import access_annotations, hold_marks, plain_meaning, protection_wishes
+from pic.planning.guard import (
+    access_annotations,
+    hold_marks,
+    plain_meaning,
+    protection_wishes,
+    rollbacks,
+)
 from pic.planning.guard.access_annotations import BLOCK, IMPLIED, OFF, ON, SSO
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
@@ -43,6 +52,8 @@ _NO_BASELINE = (
     "pic has no earlier annotations to compare with, as after a move, a rename, a return, a"
     " take-over, a conflict with the dashboard or a lost register"
 )
+_RULES = PASSING[Part.RULES]
+_EMPTY_RULES_ADVICE = f'To remove the rules without an approval, write {_RULES}: "[]"'
 # The changes that are no widening by an annotation, and so get no objection of their own.
 _OUT_OF_SCOPE = {
     Verdict.WEAKENED: "a take-over, or the loss of a filter of an ingress controller or Gateway",
@@ -57,15 +68,27 @@ _OUT_OF_SCOPE = {
 
 @dataclass(frozen=True, slots=True)
 class _Edit:
-    """The annotations of one source, as last deployed and now. `old` is None for a new source."""
+    """The annotations of one source, as last deployed and now. `old` is None for a new source.
+
+    `revoked` names the annotations whose old value a run has since taken from the host.
+    """
 
     old: Mapping[str, str] | None
     new: Mapping[str, str]
     is_by_owner: bool
+    revoked: Collection[str]
 
     def sets(self, name: str) -> bool:
-        """Say whether an annotation is new or has another value, and is not switched off."""
-        return self.new.get(name) not in (None, OFF, IMPLIED, (self.old or {}).get(name))
+        """Say whether an annotation is new, changed or restored, and is not switched off."""
+        if self.new.get(name) in (None, OFF, IMPLIED):
+            return False
+        return name in self.revoked or self.new[name] != (self.old or {}).get(name)
+
+    def with_empty_rules(self) -> "_Edit":
+        """Return the edit as if its owner had emptied the list of rules, and not deleted it."""
+        if self.is_by_owner and self.deletes(_RULES):
+            return replace(self, new={**self.new, _RULES: access_annotations.hash_empty_list()})
+        return self
 
     def switches_off(self, name: str) -> bool:
         """Say whether an annotation has become false. A new source may have had that for long."""
@@ -140,7 +163,32 @@ class ExplicitEdits:
             objections |= dict.fromkeys(counted, hold_marks.MANY_LOGINS_OBJECTION)
         return [replace(change, objection=objections[change.subject.id]) for change in widenings]
 
-    def _find_objection(self, name: str) -> str:
+    def advise_empty_rules(self, held: Sequence[GuardedChange]) -> list[GuardedChange]:
+        """Return the held changes. Each names `rules: "[]"` if that would end its host's holds."""
+        needing_digest = collect_subject_ids(
+            change
+            for change in held
+            if change.ignores_limit or change.objection in ("", hold_marks.MANY_LOGINS_OBJECTION)
+        )
+        advised = []
+        for change in held:
+            name = change.subject.id
+            is_about_rules = Part.RULES in change.parts and name not in needing_digest
+            if is_about_rules and self._would_deploy_empty_rules(name):
+                advised.append(replace(change, reason=f"{change.reason}. {_EMPTY_RULES_ADVICE}"))
+            else:
+                advised.append(change)
+        return advised
+
+    def _would_deploy_empty_rules(self, name: str) -> bool:
+        """Say whether all widenings of a host are explicit once its deleted rules are `[]`."""
+        planned = self._hosts.planned[name]
+        # A private host cannot have the annotation, and a bypassed address list ends in a block.
+        if planned.held or planned.spec.access.private or name in self._desired.list_blocks:
+            return False
+        return not self._find_objection(name, with_empty_rules=True)
+
+    def _find_objection(self, name: str, *, with_empty_rules: bool = False) -> str:
         """Return why not all widenings of a host are explicit; "" if they are."""
         host = self._hosts.find_with_history(self._hosts.planned[name])
         if host is None or host.planned is None or host.live is None:
@@ -148,6 +196,8 @@ class ExplicitEdits:
         if obstacle := self._find_obstacle(host, host.planned, host.live):
             return obstacle
         edits = self._list_edits(host)
+        if with_empty_rules:
+            edits = [edit.with_empty_rules() for edit in edits]
         before, wanted = host.compare_access(host.planned)
         found = find_widenings_to_approve(before, wanted)
         if not (edits and found):
@@ -215,6 +265,9 @@ class ExplicitEdits:
             login = replace(login, unseen_login=True)
         wanted = effective_access.compute_policy_after(planned, live)
         by_hand = hand_made.find_access(live, memory)
+        if not host.is_confirmed and wanted.rules == live.policy.rules:
+            # A failed write has left pic's own rules in place, and the annotation has them again.
+            by_hand = replace(by_hand, rules=())
         return _overrides_dashboard(host.approved, wanted, by_hand, login)
 
     def build_register_annotations(self, builder: PlanBuilder) -> dict[str, AccessAnnotations]:
@@ -224,13 +277,34 @@ class ExplicitEdits:
             sources = self._list_sources(name)
             if sources and not self._is_waiting(name, builder):
                 recorded[name] = access_annotations.summarise(sources)
-            elif self._request.protects_only and name not in self._hosts.planned:
-                # A refused run is taken for a mistake, so its hosts do not count as having left.
-                entry = self._request.memory.find_entry(name)
-                recorded[name] = entry.annotations if entry else {}
             else:
-                recorded[name] = self.find_baseline(name)
+                recorded[name] = self._build_waiting_record(name, builder)
         return recorded
+
+    def _build_waiting_record(self, name: str, builder: PlanBuilder) -> AccessAnnotations:
+        """Return the old annotations of a held or kept host, with notes on what it has lost."""
+        host = self._hosts.find_live(name)
+        if host is None:
+            return {}
+        is_planned = name in self._hosts.planned
+        baseline = self.find_baseline(name) if is_planned else host.entry.annotations
+        # A source takes access away even if it has an error, or no longer gets the host.
+        present = access_annotations.summarise(
+            self._sources_by_hash[key] for key in baseline if key in self._sources_by_hash
+        )
+        withheld = builder.withheld.get(name)
+        deployed = withheld.approved if withheld else builder.resources[name].spec.policy
+        record = rollbacks.note_revocations(baseline, present, host.entry.declared, deployed)
+        # A refused run is taken for a mistake, so its hosts do not count as having left.
+        if is_planned or self._request.protects_only:
+            return record
+        return rollbacks.note_departure(record)
+
+    @cached_property
+    def _sources_by_hash(self) -> Mapping[str, Ingress]:
+        """All Ingresses, routes and Gateways, by the key that the register has for them."""
+        sources = (*self._sources.values(), *self._gateways.values())
+        return {hash_source(source.about): source for source in sources}
 
     def _is_waiting(self, name: str, builder: PlanBuilder) -> bool:
         """Say whether the sources of a host ask for visitors whom this run does not let in."""
@@ -268,13 +342,21 @@ class ExplicitEdits:
             return []
         sources = self._list_sources(host.id)
         present = access_annotations.summarise(sources)
+        old = rollbacks.without_notes(baseline)
+        if rollbacks.has_departed(baseline) and present != old:
+            return []
         of_owners = {
             hash_source(source.about)
             for source in sources
             if source.kind != names.GATEWAY and source.namespace in host.entry.owners
         }
         return [
-            _Edit(baseline.get(key), present.get(key, {}), is_by_owner=key in of_owners)
+            _Edit(
+                old=old.get(key),
+                new=present.get(key, {}),
+                is_by_owner=key in of_owners,
+                revoked=rollbacks.list_revoked(baseline.get(key, {})),
+            )
             for key in baseline.keys() | present.keys()
         ]
 
@@ -317,8 +399,13 @@ def _overrides_dashboard(
     """
     if by_hand == OPEN and not login.has_login:
         return False
-    for part in (*MEMBERS, Part.EMAILS, Part.RULES):
-        if set(getattr(by_hand, part) or ()).difference(getattr(wanted, part) or ()):
+    if set(by_hand.rules).difference(wanted.rules):
+        return True
+    # An annotation replaces its list even during a hold, so only whom a hold would save counts.
+    during_hold = restrict_policy(before, wanted)
+    for part in (*MEMBERS, Part.EMAILS):
+        saved = set(getattr(by_hand, part) or ()).intersection(getattr(during_hold, part) or ())
+        if not all(is_admitted(member, getattr(wanted, part) or ()) for member in saved):
             return True
     if login.sso and not wanted.sso:
         return True

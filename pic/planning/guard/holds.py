@@ -11,6 +11,7 @@ from dataclasses import dataclass, field, replace
 
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import AccessPolicy, Part
+from pic.model.access_control.rule_lists import Rules
 from pic.model.access_control.widening import (
     find_widenings,
     find_widenings_to_approve,
@@ -59,6 +60,7 @@ class PlanBuilder:
         withheld: The form in which the register has to remember each withheld host, by host.
         untouched: The hosts and records whose entry in the register stays exactly as it is.
         closed: The entry of each host that is blocked in place of being deleted.
+        displaced_rules: pic's own rules of each host that keeps a list from the dashboard instead.
     """
 
     resources: dict[str, Resource]
@@ -66,6 +68,7 @@ class PlanBuilder:
     withheld: dict[str, Withheld] = field(default_factory=dict)
     untouched: set[str] = field(default_factory=set)
     closed: dict[str, HostEntry] = field(default_factory=dict)
+    displaced_rules: dict[str, Rules] = field(default_factory=dict)
 
     def set_host(self, host: str, outcome: Hold) -> None:
         """Set the resource that the run declares for a host, and whether the host is withheld."""

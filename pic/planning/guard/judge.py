@@ -25,6 +25,7 @@ from pic.planning.block_claims import (
 from pic.planning.changes import compute_changes
 from pic.planning.desired import Desired
 from pic.planning.guard import (
+    dashboard_rules,
     deletions,
     hold_marks,
     joint_changes,
@@ -334,9 +335,14 @@ class _Guard:
         # The run is refused as a whole, so it may deploy nothing but new protection.
         if request.protects_only:
             refused_run.keep_live_forms(builder, request, hosts, self._desired)
+        if self._shared_host_guard:
+            self._shared_host_guard.settle_list_blocks(builder)
+        held_hosts = collect_subject_ids(decision.held)
+        dashboard_rules.keep_whole_lists(builder, hosts, self._desired, held_hosts)
         admitting_nobody = protectors.narrow_waiting_hosts(
-            builder, request, hosts, self._desired, collect_subject_ids(decision.held)
+            builder, request, hosts, self._desired, held_hosts
         )
+        dashboard_rules.review_narrowed_hosts(builder, hosts)
         builder.block_unfinished_moves(hosts, notices)
         blocks = TemporaryBlocks(builder, request, self._desired, decision.held, notices)
         blocks.add_blocks(hosts, admitting_nobody)
@@ -441,6 +447,7 @@ class _Guard:
                 request, hosts.planned, builder.resources
             ),
             closed=builder.closed,
+            displaced_rules=builder.displaced_rules,
             bypasses=self._opened_names.collect_lasting_bypasses(decision.held, builder),
             opened_behind_blocks=self._opened_names.find_opened_behind_blocks(builder),
             unclear_requirements=self._desired.unclear_requirements,
@@ -493,6 +500,7 @@ class _Guard:
             held_changes = advise_renames(held_changes, request, self._desired, builder)
         if request.settings.auto_approve is AutoApprove.EXPLICIT:
             held_changes = list(map(with_objection_sentence, held_changes))
+            held_changes = self._edits.advise_empty_rules(held_changes)
         for change in held_changes:
             notices.put(_make_hold_notice(change))
         widened_hosts.report_unapproved(

@@ -106,6 +106,8 @@ class HostSubject:
         if self.credentials_to_clear and (self.is_moving or self.entry.moved_from):
             for credential in self.credentials_to_clear:
                 policy = policy.with_part(Part(credential), None)
+        if self.live and self.planned:
+            policy = effective_access.with_adopted_rules(policy, entry, self.live, self.planned)
         return policy
 
     def compare_access(self, resource: Resource) -> tuple[AccessPolicy, AccessPolicy]:

@@ -14,7 +14,7 @@ from pic.core.remedies import Remedy
 from pic.model import names
 from pic.model.access_control.access import NO_ACCESS
 from pic.model.ingress import Ingress, IngressPath, Key, Rule
-from pic.model.notices import Problem, Reason, Stop
+from pic.model.notices import Notice, Problem, Reason, Stop
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Resource
 from pic.model.ports import HostOrPort
@@ -291,6 +291,7 @@ class MergedHost:
         requested: The protection that the claims ask for; None if the host is not live.
         is_behind_proxy: Whether the host leads to an ingress controller or a Gateway.
         protection_request: Who asks to keep strangers out; None if the host may be public.
+        list_block: The warning that `resource` is blocked for an address list of its proxy.
     """
 
     claimed: ClaimedHost
@@ -299,6 +300,7 @@ class MergedHost:
     requested: RequestedAccess | None = None
     is_behind_proxy: bool = False
     protection_request: ProtectionRequest | None = None
+    list_block: Notice | None = None
 
     def with_obstacle(self, problem: Problem, resource: Resource | None) -> "MergedHost":
         """Return the host with one more obstacle, and with the resource that it gets instead."""

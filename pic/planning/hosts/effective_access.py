@@ -5,7 +5,13 @@ from dataclasses import replace
 
 from pic.model.access_control.access import DENY, AccessRule
 from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part
-from pic.model.access_control.widening import BLOCK, LOGIN, find_widenings_to_approve
+from pic.model.access_control.rule_lists import Rules
+from pic.model.access_control.widening import (
+    BLOCK,
+    LOGIN,
+    find_widenings,
+    find_widenings_to_approve,
+)
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
 
@@ -82,6 +88,8 @@ def compute_approved_policy(
     """
     if not objects:
         return _with_possible_rules(entry.policy, entry.unmanaged.rules)
+    if entry.displaced_rules is not None:
+        entry = replace(entry, access=replace(entry.access, rules=entry.displaced_rules))
     in_force = compute_live_policy(objects[0])
     set_by_pic = _with_possible_rules(entry.declared, in_force.rules)
     # During a hold, pic may have set a block or a login in place of a protection that it cannot
@@ -106,11 +114,11 @@ def compute_approved_policy(
     if Part.RULES in set_by_pic.managed and is_confirmed:
         # A denial from the dashboard counts only as long as the dashboard has it.
         own_rules = [rule for rule in entry.own_rules or () if rule in set_by_pic.rules]
-        widest = replace(widest, rules=_with_denials(own_rules, in_force.rules))
+        widest = replace(widest, rules=with_denials(own_rules, in_force.rules))
     elif Part.RULES in set_by_pic.managed:
         # A `deny` that the unconfirmed write was to remove is left over, and not added on purpose.
         live_rules = [rule for rule in in_force.rules if rule not in entry.dropped_denials]
-        widest = replace(widest, rules=_with_denials(set_by_pic.rules, live_rules))
+        widest = replace(widest, rules=with_denials(set_by_pic.rules, live_rules))
     # `offered` means that someone else made the resource, and `pic:takeOver` names its host.
     return _compute_takeover_policy(in_force, widest) if objects[0].offered else widest
 
@@ -158,7 +166,7 @@ def _with_possible_rules(policy: AccessPolicy, seen: Sequence[AccessRule]) -> Ac
     return replace(policy, rules=rules)
 
 
-def _with_denials(own: Sequence[AccessRule], live: Sequence[AccessRule]) -> tuple[AccessRule, ...]:
+def with_denials(own: Sequence[AccessRule], live: Sequence[AccessRule]) -> tuple[AccessRule, ...]:
     """Return pic's rules with each `deny` rule that someone has added, at its live position."""
     rules = list(own)
     position = 0
@@ -169,6 +177,42 @@ def _with_denials(own: Sequence[AccessRule], live: Sequence[AccessRule]) -> tupl
         if rule in rules:
             position = max(position, rules.index(rule) + 1)
     return tuple(rules)
+
+
+def has_stricter_live_rules(entry: HostEntry, live: LiveResource, policy: AccessPolicy) -> bool:
+    """Say whether the dashboard has added denials with exceptions, which admit nobody new.
+
+    `policy` has the host's login, since an `allow` admits more visitors if it skips one.
+    """
+    own = entry.own_rules
+    if own is None or not live.is_observed or live.offered or live.policy.shared:
+        return False
+    added_actions = {rule.action for rule in live.policy.rules if rule not in own}
+    if DENY not in added_actions or added_actions == {DENY}:
+        return False
+    return not widens_rules(policy, own, live.policy.rules)
+
+
+def with_adopted_rules(
+    approved: AccessPolicy, entry: HostEntry, live: LiveResource, planned: Resource
+) -> AccessPolicy:
+    """Return the approved policy, with a stricter list from the dashboard if the plan keeps that.
+
+    So it needs no approval to copy that list into the annotation, or to leave it on a kept host.
+    """
+    if not has_stricter_live_rules(entry, live, approved):
+        return approved
+    wanted = compute_policy_after(planned, live)
+    if not has_stricter_live_rules(entry, live, wanted):
+        return approved
+    if widens_rules(approved, live.policy.rules, wanted.rules):
+        return approved
+    return replace(approved, rules=live.policy.rules)
+
+
+def widens_rules(policy: AccessPolicy, old: Rules, new: Rules) -> bool:
+    """Say whether a host with the login of `policy` may admit someone new by other rules."""
+    return bool(find_widenings(replace(policy, rules=old), replace(policy, rules=new)))
 
 
 def list_lost_protections(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:

@@ -183,6 +183,9 @@ def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
             for merged in hosts
             if merged.is_behind_proxy
         },
+        list_blocks={
+            merged.claimed.host: merged.list_block for merged in hosts if merged.list_block
+        },
         closed_ports=claims.closed_ports,
         named_by=claims.named_by,
         protection_requests={

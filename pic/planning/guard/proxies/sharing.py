@@ -60,6 +60,7 @@ class SharedHostGuard:
         self._virtual_hosts = VirtualHosts(request.snapshot, request.settings)
         self._opt_ins = opt_ins.OptIns(request)
         self._sources_by_host = desired.behind_proxy
+        self._list_blocks = desired.list_blocks
         self.changes: list[GuardedChange] = []
         self.offers: list[GuardedChange] = []
         # The hosts that are blocked until the loss of their proxy's login is approved.
@@ -360,6 +361,39 @@ class SharedHostGuard:
             owners=owners,
         )
 
+    def settle_list_blocks(self, builder: PlanBuilder) -> None:
+        """Drop each planned block for an address list that a hold makes needless; report the rest.
+
+        The planned host keeps its block, since that is what an approval would deploy.
+        """
+        for name, warning in self._list_blocks.items():
+            resource = builder.resources.get(name)
+            if resource is None or not resource.spec.policy.blocked:
+                continue
+            spec = resource.spec.with_policy(replace(resource.spec.policy, blocked=False))
+            unblocked = replace(resource, spec=spec)
+            if name in builder.withheld or self._needs_list_block(unblocked):
+                self._notices.put(warning)
+            else:
+                builder.resources[name] = unblocked
+
+    def _needs_list_block(self, unblocked: Resource) -> bool:
+        """Say whether a host must keep its planned block, given its access after the holds."""
+        host = self._hosts.known.get(unblocked.host)
+        if host is None or host.live is None or host.planned is None:
+            return True
+        if host.approved.blocked or (unblocked.held and host.live.policy.blocked):
+            return True
+        virtual_host = self._virtual_hosts.find_virtual_host(host.planned)
+        policy = self._compute_effective_policy(unblocked)
+        if virtual_host is None or virtual_host.find_bypassed_lists(policy):
+            return True
+        # The host was judged as blocked, so nothing else guards a route that has lost its filter.
+        logins = lost_logins.compare_logins(
+            virtual_host, host.entry.proxy, policy, self._opt_ins.unlisted, host.owners
+        )
+        return bool(logins.routes_with_lost_filter)
+
     def add_approvals_and_blocks(
         self, builder: PlanBuilder, approved_changes: Sequence[GuardedChange]
     ) -> None:
@@ -621,8 +655,9 @@ class SharedHostGuard:
         """Warn if visitors of a host reach routes or unknown filters that nobody has approved."""
         host = resource.host
         offer = offers.get_offer(host, Verdict.SHARED)
-        # A host that has to stay at its old proxy has no offer, and still exposes its routes.
-        if offer is None and not resource.held:
+        # A host that has to stay at its old proxy has no offer, and still exposes its routes. So
+        # does one that was judged with a block, which a hold has made needless.
+        if offer is None and not (resource.held or host in self._list_blocks):
             return
         unapproved = self._find_unapproved(resource, virtual_host, approved=set(resource.shared))
         if not unapproved.items:

@@ -62,12 +62,11 @@ class ProxyExposure:
             # Block only a resource that pic has made, and not one that it may take over
             # (`offered`). `schema.protection` says whether the target can block a host.
             if live and not live.offered and self._snapshot.schema.protection:
-                self._log.put(
-                    make_bypassed_list_notice(
-                        virtual_host, bypassed_lists, sources[0], TO_BE_BLOCKED
-                    )
+                warning = make_bypassed_list_notice(
+                    virtual_host, bypassed_lists, sources[0], TO_BE_BLOCKED
                 )
-                return replace(merged, resource=with_block(resource))
+                # A hold may make the block needless, so the guard reports it.
+                return replace(merged, resource=with_block(resource), list_block=warning)
             outcome = claimed.outcome_without_resource
             return self._refuse_host(
                 merged, make_bypassed_list_notice(virtual_host, bypassed_lists, sources[0], outcome)

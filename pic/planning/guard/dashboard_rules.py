@@ -1,0 +1,73 @@
+"""Keeps a list of rules from Pangolin's dashboard whole while its denials are held. No I/O.
+
+A host's approved rules are pic's own with the dashboard's denials, and digests are measured from
+those. But to deploy them would delete each `allow` and `pass` that goes with the denials, and so
+lock out visitors whom both lists admit.
+"""
+
+from dataclasses import replace
+
+from pic.model.access_control.policy import Part
+from pic.model.access_control.rule_lists import Rules
+from pic.model.plan import LiveResource, Resource
+from pic.planning.desired import Desired
+from pic.planning.guard.holds import Hold, PlanBuilder
+from pic.planning.guard.subject_indexes import HostSubjects
+from pic.planning.guard.subjects import HostSubject
+from pic.planning.hosts import effective_access
+
+
+def keep_whole_lists(
+    builder: PlanBuilder, hosts: HostSubjects, desired: Desired, held_hosts: set[str]
+) -> None:
+    """Declare the live rules of each waiting host that the dashboard has only made stricter."""
+    for name, resource in list(builder.resources.items()):
+        if not (resource.spec.access.rules and (resource.held or name in held_hosts)):
+            continue
+        host = hosts.find_live(name)
+        if host and host.live and _keeps_live_rules(host, host.live, resource, desired):
+            _declare_rules(builder, name, host.live.policy.rules)
+            builder.displaced_rules[name] = host.entry.own_rules or ()
+
+
+def review_narrowed_hosts(builder: PlanBuilder, hosts: HostSubjects) -> None:
+    """Give up each kept list that narrowing has replaced, or whose `allow` skips a first login."""
+    for name, own_rules in list(builder.displaced_rules.items()):
+        host = hosts.find_live(name)
+        if host is None or host.live is None:
+            continue
+        declared = effective_access.compute_policy_after(builder.resources[name], host.live)
+        if declared.rules != host.live.policy.rules:
+            del builder.displaced_rules[name]
+        elif effective_access.widens_rules(declared, own_rules, declared.rules):
+            del builder.displaced_rules[name]
+            _declare_rules(builder, name, effective_access.with_denials(own_rules, declared.rules))
+
+
+def _keeps_live_rules(
+    host: HostSubject, live: LiveResource, resource: Resource, desired: Desired
+) -> bool:
+    """Say whether only a stricter list from the dashboard keeps a host from its written rules."""
+    declared = effective_access.compute_policy_after(resource, live)
+    if not effective_access.has_stricter_live_rules(host.entry, live, declared):
+        return False
+    if host.is_moved_by(resource) or declared.rules not in (host.approved.rules, live.policy.rules):
+        return False
+    requested = desired.requested_access.get(live.key)
+    if requested and requested.policy.rules == declared.rules:
+        return False  # The annotation has taken the dashboard's rules over.
+    if resource.held or host.planned is None:
+        return True
+    # An annotation that lets more visitors in would be held even without the dashboard.
+    asked_rules = host.planned.spec.policy.rules
+    return not effective_access.widens_rules(declared, host.entry.own_rules or (), asked_rules)
+
+
+def _declare_rules(builder: PlanBuilder, name: str, rules: Rules) -> None:
+    resource = builder.resources[name]
+    spec = resource.spec.with_policy(resource.spec.policy.with_part(Part.RULES, rules))
+    resource = replace(resource, spec=spec)
+    if withheld := builder.withheld.get(name):
+        approved = withheld.approved.with_part(Part.RULES, rules)
+        withheld = replace(withheld, resource=resource, approved=approved)
+    builder.set_host(name, Hold(resource, withheld))
