@@ -43,8 +43,25 @@ HELD = (
     (_DEVS | _PRIVATE, _DEVS),
     (_PRIVATE, {"visibility": "public"}),
 )
+_OFFICE_SKIPS, _NO_ADMIN = {"rules": RULES[1]}, {"rules": RULES[3]}
+_ANN, _EVE = {"sso-users": "ann@example.com"}, {"whitelist-emails": "eve@example.org"}
+# The annotations before and after a slip of which pic holds one half, and deploys the other.
+SLIPS = (
+    (_DEVS | _OFFICE_SKIPS, {}),
+    (_PASSWORD | _OFFICE_SKIPS, {}),
+    (_DEVS | _ANN | _NO_ADMIN, _DEVS),
+    (_DEVS | _EVE | _PASSWORD | _NO_ADMIN, _PASSWORD),
+    (_DEVS | _ANN | _PRIVATE, _ANN),
+)
+# An annotation's rule, and the allow list that an administrator appends to it.
+STRICTER_RULES = (
+    "deny path /admin/*",
+    "pass cidr 10.0.0.0/8",
+    "deny cidr 0.0.0.0/0",
+    "deny cidr ::/0",
+)
 _KINDS = {"widen": 60, "rename_resource": 40, "move_closed": 12, "change_address": 10}
-_KINDS |= {"drop_records": 7, "switch_sso": 9}
+_KINDS |= {"drop_records": 7, "switch_sso": 9, "roll_back": 35, "append_rules": 10}
 
 
 def with_explicit(random, history):
@@ -99,6 +116,29 @@ class EditChooser(ProtectionChooser):
                 inherited = self._random.choice((_SSO, _BLOCK, {"rules": "- deny country DE"}))
                 coming += [steps.Gateway(gateway, inherited), Up(), steps.Gateway(gateway, {})]
         return self._then(*coming, self._apply("red/a", new), *self._deploy())
+
+    def _roll_back(self):
+        """Lose some annotations of a host for a run or more, and restore them."""
+        if self._has_operator:
+            return self._widen()
+        whole, slip = self._random.choice(SLIPS)
+        coming = [*self._start_with(whole), self._apply("red/a", slip), *self._deploy()]
+        match self._weighted({"": 4, "again": 1, "all lost": 1, "broken": 1}):
+            case "again":
+                coming += self._deploy()
+            case "all lost":
+                coming += [self._apply("red/a", {}), Up()]
+            case "broken":
+                coming += [steps.Backend("red", exists=False), Up()]
+                coming.append(steps.Backend("red", exists=True))
+        return self._then(*coming, self._apply("red/a", whole), *self._deploy())
+
+    def _append_rules(self):
+        """Append an allow list to an annotation's rules in the dashboard."""
+        if self._has_operator:
+            return self._widen()
+        coming = self._start_with(self._random.choice(({}, _DEVS)) | _NO_ADMIN)
+        return self._then(*coming, steps.Edit("a", "rules", STRICTER_RULES), *self._deploy())
 
     def _add_by_hand(self):
         parts = self._random.choice((["password"], ["password", "link"], ["link"], ["pincode"]))

@@ -15,6 +15,7 @@ from typing import NamedTuple
 from tests.histories import explicit, invariants, serving
 from tests.histories.crowds import Crowds
 from tests.histories.doors import OPEN, STRANGERS, admitted
+from tests.histories.rollbacks import Rollbacks
 from tests.histories.steps import WORDS, full_name
 
 
@@ -48,10 +49,12 @@ class Edits:
         self._opening, self._plainly_opening = set(), set()
         # The hosts that may have relied on the dashboard, so that a second name of theirs may wait.
         self._first_names = set()
+        self._rollbacks = Rollbacks(referee)
 
     def forget(self, host):
         """Note that no edit of a host is explicit until it has been deployed again."""
         self._possible[host].clear()
+        self._rollbacks.forget(host)
         self._sure.pop(host, None)
 
     def lost(self, stack):
@@ -109,6 +112,8 @@ class Edits:
             lacks_login = any(ask.requires_login and not ask.door.has_login for ask in asks)
             if record.edited or record.forgotten or is_foreign or lacks_login:
                 self._first_names.add(host)
+            case = self._referee.cases[host]
+            self._rollbacks.deploying(case, self._read_sources(case))
 
     def deployed(self, result, *, is_done):
         """Check each host after a deployment."""
@@ -118,6 +123,7 @@ class Edits:
             held, sources = result.held.get(full_name(host), set()), self._read_sources(case)
             source = self._find_only_source(case, sources) if is_done else None
             last, earlier = self._sure.pop(host, None), self._possible[host]
+            referee.report(7, host, self._check_rollback(case, source, held))
             if last and source and held <= {"weakened"}:
                 self._sure[host] = last
                 between = [other for by_name in earlier for other in by_name.values()]
@@ -132,6 +138,7 @@ class Edits:
                 self.forget(host)
                 if source and not case.record.edited:
                     self._sure[host] = _Deployed(source, case.live(sight))
+                    self._rollbacks.remember(host, source, case.live(sight))
             if sources and sources not in earlier:
                 earlier.append(sources)
         self._crowds.deployed(result, self._plainly_opening, is_done=is_done)
@@ -160,6 +167,13 @@ class Edits:
         # After a loss, pic takes what it had set for additions from the dashboard.
         is_as_asked = admitted(last.live.door) == admitted(last.source.ask.door)
         return is_as_asked and not case.record.forgotten
+
+    def _check_rollback(self, case, source, held):
+        if source and held <= {"weakened"}:
+            has_first_name = bool(self._first_names - {case.host})
+            yield from self._rollbacks.check(
+                case, source, self._before[case.host], may_be_second_name=has_first_name
+            )
 
     def _check_edit(self, case, last, source, held):
         if not self._is_only_change(case, last, source):

@@ -10,6 +10,7 @@ The proxy serves every route of a host, and sees the address of the tunnel. So:
    host, and no change of its way removes it.
 4. pic warns while strangers reach such a route without an approval, or a proxy that it cannot read.
 7. pic holds a host as `shared` only for such a cause, and does not ask for an approval twice.
+   An address list blocks no host that keeps a login which nobody skips.
 
 `consents` knows what is approved.
 """
@@ -106,6 +107,7 @@ class Proxies:
                 continue
             report(3, host, self._dropped(case, sight, last))
             report(2, host, self._bypassed(case, sight))
+            report(7, host, self._blocked_in_vain(case, sight, last))
             report(4, host, self._unreported(case, sight, result, review))
             report(4, host, self._unverified(case, sight, result, review))
             report(7, host, self._asked_in_vain(case, sight, result))
@@ -203,6 +205,20 @@ class Proxies:
                 # Under a shared policy too, since pic can block there.
                 if is_reached(sight, route):
                     yield "an allow list admits the internet", f"{route} at {sight}"
+
+    def _blocked_in_vain(self, case, sight, last):
+        live, old = case.live(sight), last and case.live(last.sight)
+        if not (live and old and old.door.sso) or old.door.blocked or case.record.edited:
+            return
+        if len(case.wishes) != 1 or case.own(live) != case.wishes or case.wishes[0].is_flawed:
+            return
+        filters = {route.filter for route in (*self._served(case, sight), *last.served)}
+        if filters != {"list"} or case.wishes[0].door.blocked:
+            return
+        if live.door.but(blocked=False) == old.door.but(rules=()):
+            self._met["a host with an address list keeps its login"] += 1
+            if live.door.blocked:
+                yield "an allow list blocks a host that keeps its login", f"{sight}"
 
     def _unreported(self, case, sight, result, review):
         routes = self._served(case, sight)

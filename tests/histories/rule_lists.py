@@ -1,7 +1,8 @@
 """Checks the seventh invariant for lists of rules: pic writes a list whole, or not at all.
 
 After a complete run, a host has a list that its source has asked for, or one that it has had. Only
-the denials from the dashboard may stand among those rules.
+the denials from the dashboard may stand among those rules. If the dashboard has only made pic's
+list stricter, a hold keeps the `allow` and `pass` rules that go with its denials.
 
 A list that plainly keeps more visitors out does not wait, and one that keeps nobody out gets a
 warning. `revocations` checks the lists of hosts that are kept or held.
@@ -10,6 +11,7 @@ warning. `revocations` checks the lists of hosts that are kept or held.
 from collections import defaultdict
 from itertools import takewhile
 
+from tests.histories.doors import admitted
 from tests.histories.steps import WORDS, full_name
 
 
@@ -21,8 +23,11 @@ class RuleLists:
         self._lists, self._denials = defaultdict(lambda: {()}), defaultdict(set)
         # By host: its sight after the last run, if that run was complete and has held nothing.
         self._settled = {}
+        # By host: what its source asked for when pic deployed it, while that has not changed.
+        self._deployed_asks, self._before = {}, {}
 
     def deploying(self, _offers):
+        self._before = self._referee.sights
         for ingress, annotations in self._tenants.deselected.items():
             parts = dict(self._tenants.read_parts(ingress.partition("/")[0], annotations))
             self._lists[self._tenants.named(ingress)].add(_normal(parts.get("rules", ())))
@@ -31,6 +36,8 @@ class RuleLists:
             self._lists[host].update(_normal(it.door.rules) for it in (*case.wishes, *sight.lives))
             by_hand = _normal(case.record.edited.get("rules", ()))
             self._denials[host].update(it for it in by_hand if it[0] == "DROP")
+            if case.record.lost or self._deployed_asks.get(host) != case.wishes:
+                self._deployed_asks.pop(host, None)
             if self._settled.get(host) != sight:
                 self._settled.pop(host, None)
 
@@ -48,14 +55,33 @@ class RuleLists:
             if self._without_denials(host, _normal(live.door.rules)) not in allowed:
                 found = "a host has a list of rules that nobody has asked for", f"{sight}"
                 self._referee.report(7, host, [found])
+            held = result.held.get(full_name(host), set())
+            self._referee.report(7, host, self._check_dashboard_list(case, live, held))
             if not _has_only_rules(case, live):
                 continue
-            held = result.held.get(full_name(host), set())
             if before and held <= {"weakened"}:
                 self._referee.report(2, host, self._check_stricter(case, before, live))
             if not held:
                 self._settled[host] = sight
                 self._referee.report(4, host, self._check_warning(host, live, review))
+
+    def _check_dashboard_list(self, case, live, held):
+        if not held and [ask.door for ask in case.own(live)] == [live.door]:
+            self._deployed_asks[case.host] = case.wishes
+        old = case.live(self._before[case.host])
+        if old is None or held != {"weakened"} or case.host not in self._deployed_asks:
+            return
+        asked = case.wishes[0].door
+        # The known visitors cannot show that a list admits nobody new, but its form can.
+        own, appended = old.door.rules[: len(asked.rules)], old.door.rules[len(asked.rules) :]
+        actions = {action for action, _, _ in appended}
+        if old.door.but(rules=own) != asked or "DROP" not in actions:
+            return
+        if asked.has_login and "ACCEPT" in actions:
+            return
+        self._referee.met["a stricter list from the dashboard is held"] += 1
+        if admitted(old.door) - admitted(old.door.but(rules=live.door.rules)):
+            yield "a hold keeps only the denials of a list from the dashboard", f"{live.door}"
 
     def _check_stricter(self, case, before, live):
         old, new = _normal(before.lives[0].door.rules), _normal(case.asks[0].door.rules)
