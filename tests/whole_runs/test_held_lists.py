@@ -31,6 +31,7 @@ def test_a_host_behind_a_list_is_blocked_only_once_it_loses_its_login(listed):
     listed.deploy(**ROLE)
     held = listed.deploy()
     assert listed.admitted == {"ops"}
+    assert "allow list" in held.out
     assert "AllowListBypassed" not in listed.ask("diff", "--output", "json").out
 
     run = listed.lab.up("--acknowledge", digest(held, HOST))

@@ -57,6 +57,10 @@ if TYPE_CHECKING:
     from pic.planning.guard.proxies.sharing import SharedHostGuard
 
 _TOGETHER = ". Its digest counts only together with those of the host's other held changes"
+_ENDS_IN_BLOCK = (
+    ". With the new access, strangers would pass an address allow list of the proxy, so pic would"
+    " block the host"
+)
 
 
 def judge_desired_state(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Plan:
@@ -494,6 +498,7 @@ class _Guard:
         # An approval raises the subject's serial, and so changes its other digests.
         digests = self._digests.with_next_register(register, decision.approved_ids)
         held_changes = [_with_notes(change, builder) for change in decision.held]
+        held_changes = [self._with_list_note(change, builder) for change in held_changes]
         if any(change.closes for change in held_changes):
             from pic.planning.guard.rename_advice import advise_renames  # noqa: PLC0415 - keeps the watcher small
 
@@ -536,6 +541,14 @@ class _Guard:
         )
         self._approvals.report_unused(judged, notices)
         return judged
+
+    def _with_list_note(self, held: GuardedChange, builder: PlanBuilder) -> GuardedChange:
+        """Return a held change. Its reason says if only the hold spares the host a block."""
+        name = held.subject.id
+        declared = builder.resources.get(name)
+        if name in self._desired.list_blocks and declared and not declared.spec.policy.blocked:
+            return replace(held, reason=held.reason + _ENDS_IN_BLOCK)
+        return held
 
 
 def _with_renamed_hosts(
