@@ -237,14 +237,7 @@ class Pangolin:
     def remove_user(self, user: str) -> None:
         """Remove a user from the organisation, as the dashboard does. Policies still list them."""
         with self._change:
-            store = self.store
-            store.users[user]["orgId"] = None
-            # Before 1.19 there are no policies, so `inline` stands for a resource's own rows.
-            own_rows = store.own if self.version >= V1_19 else store.inline
-            for access in own_rows.values():
-                access.users = [other for other in access.users if other != user]
-            for row in store.private.values():
-                row["userIds"] = [other for other in row["userIds"] if other != user]
+            self.store.remove_user(user, has_policies=self.version >= V1_19)
 
     def die(self, reason: str) -> None:
         """Crash: cut all connections without an answer. The database stays."""

@@ -151,6 +151,15 @@ class Store:
         policy.users = [user for user in policy.users if self.users[user]["orgId"] == org]
         return policy
 
+    def remove_user(self, user: str, *, has_policies: bool) -> None:
+        """Take a user out of the organisation and off its resources, but not off any policy."""
+        self.users[user]["orgId"] = None
+        # Before 1.19 there are no policies, so `inline` stands for a resource's own rows.
+        for access in (self.own if has_policies else self.inline).values():
+            access.users = [other for other in access.users if other != user]
+        for row in self.private.values():
+            row["userIds"] = [other for other in row["userIds"] if other != user]
+
     def demand_certificate(self, policy: Policy) -> None:
         """Add an authority to a policy and ask for client certificates, as the dashboard can."""
         policy.has_authority = policy.needs_certificate = True

@@ -232,12 +232,12 @@ def rename_role(server):
     role["name"] = "Operations" if role["name"] == "Ops" else "Ops"
 
 
-def remove_user(store, user):
-    del store.users[user]
-    for policy in (*store.inline.values(), *store.own.values()):
-        policy.users = [other for other in policy.users if other != user]
-    for row in store.private.values():
-        row["userIds"] = [other for other in row["userIds"] if other != user]
+def change_address(store, user, address):
+    store.users[user].update(email=address, username=address)
+
+
+def remove_user(store, user, *, has_policies=True):
+    store.remove_user(user, has_policies=has_policies)
 
 
 def replace_site(server):

@@ -353,7 +353,7 @@ class RenameRole(Step):
 
 @step
 class Leave(Step):
-    """Remove Ann from the organisation, and so from all resources."""
+    """Remove Ann from the organisation. The policies of resources keep her id."""
 
 
 @step

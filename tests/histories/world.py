@@ -7,6 +7,7 @@ from collections import Counter
 from copy import deepcopy
 from functools import cache, partial
 
+from dev.pangolin_api import V1_19
 from dev.pangolin_api.store import ACTIONS
 from tests.histories import dashboard, steps
 from tests.histories.advice import Advice
@@ -227,7 +228,7 @@ class World:
     def _leave(self, _):
         if user := self.tenants.users.pop("ann@example.com", None):
             for store in filter(None, (self.server.store, self._copy)):
-                dashboard.remove_user(store, user)
+                dashboard.remove_user(store, user, has_policies=self.server.version >= V1_19)
             self.referee.look_again()
 
     def _replace_site(self, _):
