@@ -9,12 +9,12 @@ since hosts share many of their rules.
 import base64
 import json
 import zlib
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from pic.core.json_values import MalformedError, Raw, as_map, as_str
 from pic.model import names
-from pic.model.access_control import access, unmanaged
+from pic.model.access_control import access, former_names, unmanaged
 from pic.model.ports import Port
 from pic.model.register import AnyEntry, Bucket, HostEntry, ProxyEntry, RecordEntry
 
@@ -28,20 +28,30 @@ _PACKED = "packed"
 def serialise(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
     """Return the `data` of the ConfigMap for a bucket with these entries.
 
-    If the readable form fills more than half of a ConfigMap, the emails and rules of all hosts move
-    into the head, compressed. They stay in place if `unpack_lists` would refuse their size.
+    If the readable form fills more than half of a ConfigMap, the emails, rules and user ids of all
+    hosts move into the head, compressed. They stay in place if `unpack_lists` would refuse their
+    size.
     """
     entries = sorted(entries, key=lambda entry: entry.host)
+    content = _serialise_entries(bucket, entries)
+    if count_bytes(content) <= MOST_BYTES:
+        return content
+    # A release that stored no ids of users may have filled the bucket. Their names must do then.
+    without_ids = [
+        replace(entry, user_ids=()) if isinstance(entry, HostEntry) else entry for entry in entries
+    ]
+    return _serialise_entries(bucket, without_ids)
+
+
+def _serialise_entries(bucket: Bucket, entries: Sequence[AnyEntry]) -> dict[str, str]:
     readable = _build_config_map_data(_serialise_head(bucket), entries)
     if count_bytes(readable) <= _MOST_READABLE:
         return readable
     # Roles and users stay readable: a run looks for them to decide what it asks Pangolin for.
     lists = {
-        entry.host: access.as_stored(
-            access.Access(emails=entry.access.emails, rules=entry.access.rules)
-        )
+        entry.host: long_lists
         for entry in entries
-        if isinstance(entry, HostEntry) and (entry.access.emails or entry.access.rules)
+        if isinstance(entry, HostEntry) and (long_lists := _serialise_long_lists(entry))
     }
     lists_json = encode_value(lists).encode()
     if not lists or len(lists_json) > MOST_UNPACKED:
@@ -51,6 +61,7 @@ def serialise(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
         replace(
             entry,
             access=replace(entry.access, emails=None, rules=None),
+            user_ids=(),
             dropped_denials=(),
             rules_while_open=None,
             displaced_rules=None,
@@ -63,8 +74,13 @@ def serialise(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
     return _build_config_map_data({**_serialise_head(bucket), _PACKED: packed}, without_lists)
 
 
+def _serialise_long_lists(entry: HostEntry) -> dict[str, object]:
+    lists = access.Access(emails=entry.access.emails, rules=entry.access.rules)
+    return _drop_empty_fields(**access.as_stored(lists), userIds=list(entry.user_ids))
+
+
 def unpack_lists(head: Raw) -> Raw:
-    """Return the emails and rules that `serialise` has compressed into a bucket's head, by host.
+    """Return the lists that `serialise` has compressed into a bucket's head, by host.
 
     The result is empty if the head has none.
 
@@ -160,8 +176,9 @@ def _serialise_host(entry: HostEntry) -> dict[str, object]:
         openedBehindBlock=entry.opened_behind_block,
         formerUid=entry.former_uid,
         access=access.as_stored(entry.access),
-        formerMembers=access.as_stored(entry.former_members),
+        **_serialise_former_names(entry),
         roleIds=list(entry.role_ids),
+        userIds=list(entry.user_ids),
         unmanaged=unmanaged.as_json(entry.unmanaged),
         withheld=entry.withheld,
         closed=entry.closed,
@@ -177,6 +194,18 @@ def _serialise_host(entry: HostEntry) -> dict[str, object]:
         gone=entry.gone,
         goneBy=entry.gone_by,
     )
+
+
+def _serialise_former_names(entry: HostEntry) -> dict[str, object]:
+    """Return the former names of a host's members, also in the form that 0.6.0 and 0.7.0 read."""
+    if not entry.former_names:
+        return {}
+    lists = former_names.build_former_lists(entry.access, entry.former_names)
+    stored: dict[str, object] = {"formerMembers": access.as_stored(lists)}
+    # Without any id, the names were inferred from those lists.
+    if any(former.id for former in entry.former_names):
+        stored["formerNames"] = list(map(former_names.as_json, entry.former_names))
+    return stored
 
 
 def _serialise_rules(rules: tuple[access.AccessRule, ...] | None) -> dict[str, object]:

@@ -15,7 +15,8 @@ from operator import attrgetter
 from typing import ClassVar, Protocol
 
 from pic.model import field_paths
-from pic.model.access_control.access import NO_ACCESS, NO_HEADERS, Access, HeaderNames
+from pic.model.access_control.access import NO_HEADERS, Access, HeaderNames
+from pic.model.access_control.former_names import FormerName
 from pic.model.access_control.policy import OPEN, AccessPolicy, Part
 from pic.model.backends import Backend
 from pic.model.host_kinds import OF_OPERATOR, HostKind
@@ -115,6 +116,10 @@ class LiveResource(HostOrPort):
     def policy(self) -> AccessPolicy:
         """Who gets in, as far as pic knows."""
         return self.spec.policy
+
+    def drop_departed_users(self, names: tuple[str, ...]) -> tuple[str, ...]:
+        """Return a list without the users who are known to have left the host's organisation."""
+        return names
 
     @property
     def held_spec(self) -> Spec:
@@ -260,7 +265,7 @@ class Resource(HostOrPort):
         adopts: A live object has this namespace and name: one of ours, or one to take over.
         inherits: This live object belongs to the Go controller, whose fields pic takes over.
         tenants: The namespaces that own it, if it leads through a Gateway.
-        shared: As in `HostEntry`, like `proxy` and `former_members`.
+        shared: As in `HostEntry`, like `proxy` and `former_names`.
         unmanaged: The protection of others that its resource in Pangolin keeps.
         leaves: It is only imported so that the engine can delete it, and must get no other write.
         keeps_rename: If someone has given it another host in the dashboard, it keeps that one.
@@ -285,7 +290,7 @@ class Resource(HostOrPort):
     proxy: ProxyEntry | None = None
     losses: tuple[str, ...] = field(default=(), compare=False)
     requires_login: bool = False
-    former_members: Access = field(default=NO_ACCESS, compare=False)
+    former_names: tuple[FormerName, ...] = field(default=(), compare=False)
 
     @property
     def policy(self) -> AccessPolicy:

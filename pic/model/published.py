@@ -74,6 +74,11 @@ class User:
     email: str
     username: str = ""
 
+    @property
+    def name(self) -> str:
+        """The name by which plans and the register know the user."""
+        return self.email.lower() or self.username
+
 
 @dataclass(frozen=True, slots=True)
 class Members:
@@ -86,6 +91,16 @@ class Members:
     roles: tuple[Role, ...] = ()
     users: tuple[User, ...] = ()
     unread: Mapping[str, str] = field(default_factory=dict)
+
+    def drop_departed_users(self, names: tuple[str, ...]) -> tuple[str, ...]:
+        """Return a list without the users who are known to be outside the organisation.
+
+        Pangolin leaves their ids on its resources, but does not let them in.
+        """
+        if not names or Part.USERS in self.unread:
+            return names
+        present = {name for user in self.users for name in (user.name, BY_ID + user.id)}
+        return tuple(name for name in names if name in present)
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,14 +9,15 @@ Times are text in RFC 3339 and UTC, as the API server writes them, so they sort 
 
 import hashlib
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 from enum import StrEnum
 from functools import lru_cache
 from typing import NamedTuple
 
 from pic.model.access_control.access import NO_ACCESS, Access, AccessRule
-from pic.model.access_control.policy import OPEN, AccessPolicy, make_declared_policy
+from pic.model.access_control.former_names import FormerName
+from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part, make_declared_policy
 from pic.model.names import GATEWAY
 from pic.model.notices import Ref, make_digest
 from pic.model.ports import HostOrPort
@@ -148,8 +149,10 @@ class HostEntry(HostOrPort):
         tenants: The namespaces that own it, if it leads through a Gateway.
         moved_from: The namespace that it has moved from, as long as that one still asks for it.
         role_ids: The id of each role in `access`, since names can change; empty if unknown.
-        former_members: The lists of roles and users as pic deployed them, if one of their names
-            has since vanished from Pangolin. They show whether an annotation is unchanged.
+        user_ids: The same for each user.
+        former_names: The names that its roles and users have had, and that a source may still use.
+        stored_access: `access` as it is stored, if one of its names no longer stands for just the
+            member who had it; else None. It lasts only for a run.
         unmanaged: The protection that others had set when pic last read the host. It also has a
             login or rules of theirs that a hold has copied into `sso` or `access`.
         second_name_of: The host whose protection this held host would bypass. If it is unpublished,
@@ -201,7 +204,9 @@ class HostEntry(HostOrPort):
     tenants: tuple[str, ...] = ()
     moved_from: str = ""
     role_ids: tuple[int, ...] = ()
-    former_members: Access = NO_ACCESS
+    user_ids: tuple[str, ...] = ()
+    former_names: tuple[FormerName, ...] = ()
+    stored_access: Access | None = field(default=None, compare=False)
     unmanaged: AccessPolicy = OPEN
     withheld: bool = False
     second_name_of: str = ""
@@ -223,6 +228,34 @@ class HostEntry(HostOrPort):
     former_sources: AccessAnnotations = field(default_factory=dict)
     opened_behind_block: bool = False
     displaced_rules: tuple[AccessRule, ...] | None = None
+
+    def index_member_ids(self, part: Part) -> dict[str, str]:
+        """Return the id of each role or of each user by its name; an unknown id is empty."""
+        names = getattr(self.access, part) or ()
+        ids = self.user_ids
+        if part is Part.ROLES:
+            ids = tuple(str(role_id or "") for role_id in self.role_ids)
+        if len(ids) != len(names):
+            return dict.fromkeys(names, "")
+        return dict(zip(names, ids, strict=True))
+
+    def with_members(self, part: Part, id_by_name: Mapping[str, str]) -> "HostEntry":
+        """Return a copy with other roles or other users."""
+        names = tuple(id_by_name)
+        ids = tuple(id_by_name.values()) if any(id_by_name.values()) else ()
+        if part is Part.USERS:
+            return replace(self, access=replace(self.access, users=names), user_ids=ids)
+        role_ids = tuple(int(role_id or 0) for role_id in ids)
+        return replace(self, access=replace(self.access, roles=names), role_ids=role_ids)
+
+    def with_access(self, access: Access) -> "HostEntry":
+        """Return a copy with another access, in which the members who stay keep their ids."""
+        entry = replace(self, access=access, role_ids=(), user_ids=())
+        for part in MEMBERS:
+            if names := getattr(access, part):
+                ids = self.index_member_ids(part)
+                entry = entry.with_members(part, {name: ids.get(name, "") for name in names})
+        return entry
 
     @property
     def recorded_sources(self) -> AccessAnnotations:

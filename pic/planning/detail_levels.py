@@ -180,8 +180,8 @@ class _PlannedHosts:
         # the engine updates the host, and would undo an edit that pic has not read.
         if planned.held or entry.held:
             return False
-        # Only the live list shows what has become of a member whose name has vanished.
-        if entry.former_members != NO_ACCESS:
+        # If a member's name has changed hands, equal names do not show that the ids are equal.
+        if entry.stored_access is not None:
             return False
         policy = live.policy
         # A policy that several resources share in Pangolin, or a part that pic has failed to read,

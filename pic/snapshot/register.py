@@ -13,7 +13,8 @@ from typing import Any, TypeVar
 from pic.core.ip_addresses import normalise_ip
 from pic.core.json_values import MalformedError, Raw, as_int, as_map, as_str
 from pic.model import bucket_data, names
-from pic.model.access_control import access, unmanaged
+from pic.model.access_control import access, former_names, unmanaged
+from pic.model.access_control.former_names import FormerName
 from pic.model.bucket_data import HEAD, make_usual_name
 from pic.model.plan import Family
 from pic.model.published import Known
@@ -298,6 +299,9 @@ def _parse_host_entry(host: str, value: Raw, packed: object) -> Iterator[HostEnt
         return
     namespace = as_str(value["namespace"])
     source = as_str(value.get("source"))
+    long_lists = as_map(packed, "access")
+    deployed = access.from_json({**parse_map(value, "access"), **long_lists})
+    user_ids = parse_list(value, "userIds") or parse_list(long_lists, "userIds")
     yield HostEntry(
         host,
         namespace,
@@ -311,12 +315,13 @@ def _parse_host_entry(host: str, value: Raw, packed: object) -> Iterator[HostEnt
         gone=as_str(value.get("gone")),
         gone_by=_parse_gone_by(value),
         spec_hash=as_str(value.get("form")),
-        access=access.from_json({**parse_map(value, "access"), **as_map(packed, "access")}),
+        access=deployed,
         tenants=_split_field(value, "tenants"),
         shared=_split_field(value, "shared"),
         moved_from=as_str(value.get("movedFrom")),
         role_ids=tuple(as_int(role_id) or 0 for role_id in parse_list(value, "roleIds")),
-        former_members=access.from_json(parse_map(value, "formerMembers")),
+        user_ids=tuple(map(as_str, user_ids)),
+        former_names=_parse_former_names(value, deployed),
         unmanaged=unmanaged.from_json(parse_map(value, "unmanaged")),
         withheld=value.get("withheld") is True,
         login_by_default=value.get("loginByDefault") is True,
@@ -345,6 +350,13 @@ def _parse_annotations(by_source: Raw) -> AccessAnnotations:
         source: {name: as_str(value) for name, value in parse_map(by_source, source).items()}
         for source in by_source
     }
+
+
+def _parse_former_names(value: Raw, deployed: access.Access) -> tuple[FormerName, ...]:
+    if "formerMembers" in value and "formerNames" not in value:
+        lists = access.from_json(parse_map(value, "formerMembers"))
+        return tuple(former_names.infer_from_lists(deployed, lists))
+    return tuple(map(former_names.from_json, parse_list(value, "formerNames")))
 
 
 def _parse_proxy_entry(value: Raw) -> ProxyEntry | None:

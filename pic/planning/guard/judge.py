@@ -49,6 +49,7 @@ from pic.planning.hosts import effective_access
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import hand_made
 from pic.planning.ownership.inventory import Inventory, make_live_form
+from pic.planning.ownership.member_ids import MemberIndex
 from pic.planning.ownership.next_register import RegisterBuilder
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import AutoApprove
@@ -415,8 +416,6 @@ class _Guard:
         hosts = self._hosts
         of_hosts = decision.of_hosts
         snapshot = request.snapshot
-        # Pangolin's list of roles and users, if the run has read it.
-        members = snapshot.published.members if snapshot.published else None
         removed_by = self._find_removal_causes(decision, builder)
         # These hosts are removed because another stack had them first.
         lost_to_other_stack = [host.id for host in of_hosts.removed if hosts.loses_conflict(host)]
@@ -439,7 +438,7 @@ class _Guard:
             # If the operator's CRD has no fields for a login and a block, the register keeps them.
             keeps_protection=not snapshot.schema.protection,
             pihole="" if snapshot.records is None else request.settings.pihole_url,
-            role_ids={role.name: role.id for role in members.roles} if members else {},
+            members=MemberIndex(snapshot.published),
             moved_from=self._desired.moved_from,
             gateways=self._desired.gateways,
             approved_owners=self._desired.approved_owners,

@@ -21,6 +21,7 @@ from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, make_live_form
+from pic.planning.ownership.member_ids import MemberIndex
 from pic.planning.ownership.next_register import RegisterBuilder
 from pic.planning.ownership.plan_request import PlanRequest
 
@@ -34,6 +35,8 @@ _SMALL_SHARE_BYTES = 32_000
 _SPARE_BYTES = 100
 _PLAIN_ENTRY_BYTES = 1_500  # an entry with the longest names, and without access
 _SOURCE_BYTES = 350  # the most that the annotations of one source add to an entry
+_USER_ID_BYTES = 18  # Pangolin's 15 characters, as an item of a list
+_FORMER_NAME_BYTES = 200
 _LIST_ITEM_BYTES = 64  # about what one tenant, or one approval at a proxy, adds to an entry
 
 
@@ -57,6 +60,7 @@ def fit_into_register(request: PlanRequest, desired: Desired, notices: NoticeLog
         settings=request.settings,
         cluster_id=request.snapshot.cluster_id,
         serials={},
+        members=MemberIndex(request.snapshot.published),
         gateways=desired.gateways,
         annotations=edits.build_register_annotations(PlanBuilder(resources, records)),
     )
@@ -153,8 +157,10 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
             more = len(bucket_data.encode_value(as_json(access))) + _LIST_ITEM_BYTES * len(
                 list_items
             )
+            more += _USER_ID_BYTES * len(access.users or ())
             extra_bytes[host] = max(extra_bytes[host], more)
     for host, entry in register.hosts.items():
+        extra_bytes[host] += _FORMER_NAME_BYTES * len(entry.former_names)
         if entry.unmanaged is not OPEN:
             extra_bytes[host] += len(bucket_data.encode_value(unmanaged.as_json(entry.unmanaged)))
     for host, sources in desired.readable_sources.items():

@@ -98,9 +98,6 @@ class HostSubject:
         policy = effective_access.compute_approved_policy(
             entry, self.objects, is_confirmed=self.is_confirmed
         )
-        # A held loss of the login keeps this policy, and no annotation would correct its lists.
-        if self.live and self.planned and not self.planned.spec.policy.has_login:
-            policy = effective_access.without_added_members(policy, entry, self.live)
         # If a hold kept these credentials, the old namespace's password would open the new backend.
         # Release 0.2.0 recorded a move only in `moved_from`, which `is_moving` does not read.
         if self.credentials_to_clear and (self.is_moving or self.entry.moved_from):

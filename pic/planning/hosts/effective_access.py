@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pic.model.access_control.access import DENY, AccessRule
-from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part
+from pic.model.access_control.policy import OPEN, AccessPolicy, Part
 from pic.model.access_control.rule_lists import Rules
 from pic.model.access_control.widening import (
     BLOCK,
@@ -106,11 +106,9 @@ def compute_approved_policy(
         blocked=set_by_pic.blocked
         or (not is_guards_block and any(policy.blocked for policy in live_specs)),
     )
-    # The roles, users and addresses that have access now count as approved.
-    for part in set_by_pic.managed.intersection((*MEMBERS, Part.EMAILS)):
-        widest = widest.with_part(
-            part, tuple(sorted({*getattr(set_by_pic, part), *(getattr(in_force, part) or ())}))
-        )
+    if set_by_pic.users:
+        # A hold declares this policy, and Pangolin refuses a list with a user who has left.
+        widest = replace(widest, users=objects[0].drop_departed_users(set_by_pic.users))
     if Part.RULES in set_by_pic.managed and is_confirmed:
         # A denial from the dashboard counts only as long as the dashboard has it.
         own_rules = [rule for rule in entry.own_rules or () if rule in set_by_pic.rules]
@@ -121,20 +119,6 @@ def compute_approved_policy(
         widest = replace(widest, rules=with_denials(set_by_pic.rules, live_rules))
     # `offered` means that someone else made the resource, and `pic:takeOver` names its host.
     return _compute_takeover_policy(in_force, widest) if objects[0].offered else widest
-
-
-def without_added_members(
-    policy: AccessPolicy, entry: HostEntry, live: LiveResource
-) -> AccessPolicy:
-    """Return a policy without the members that someone has added to pic's lists.
-
-    A list of users that has also lost a name stays as it is, since an address may have changed.
-    """
-    deployed = entry.declared
-    for part in deployed.managed.intersection((*MEMBERS, Part.EMAILS)):
-        if part is not Part.USERS or set(deployed.users).issubset(live.policy.users):
-            policy = policy.with_parts_from(deployed, [part])
-    return policy
 
 
 def _compute_takeover_policy(live: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:

@@ -276,8 +276,9 @@ class Narrower:
 
     def _merge_access(self, claims: Sequence[Claim], host: _Host) -> Access:
         """Return the access that claims ask for together, with None where pic cannot set it."""
-        access = access_merge.without_unshared_credentials(access_merge.merge_access(claims))
-        history = member_lists.make_history(host.entry, host.live)
+        history = member_lists.make_history(host.entry)
+        merged = member_lists.merge_access(claims, history)
+        access = access_merge.without_unshared_credentials(merged)
         resolved = self._rules.resolve_members(
             self._rules.normalise_users(access), history, host.entry.host
         )

@@ -13,7 +13,7 @@ from pic.planning.desired import Claimants, Desired, RefusedClaim, group_refusal
 from pic.planning.hosts.backend_resolver import Resolver, Services
 from pic.planning.hosts.claiming import load_optional_planners
 from pic.planning.hosts.claims import ClaimedHost, Claims, MergedHost
-from pic.planning.hosts.member_lists import with_former_members
+from pic.planning.hosts.member_lists import with_former_names
 from pic.planning.hosts.merge import Merger
 from pic.planning.hosts.narrowing import Narrower
 from pic.planning.hosts.precedence import settle_hosts
@@ -118,7 +118,7 @@ def _merge_hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterat
 
         merger = replace(merger, exposure=ProxyExposure(request, notices))
     for merged in map(merger.merge_claims, won):
-        yield with_former_members(merged, merger.rules, merger.inventory)
+        yield with_former_names(merged, merger.rules, merger.inventory)
 
 
 def _has_unclear_requirement(claimed: ClaimedHost) -> bool:

@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 from typing import ClassVar
 
 from pic.model.access_control.access import NO_ACCESS, Access
+from pic.model.access_control.former_names import FormerName
 from pic.model.notices import Problem
 from pic.model.operators import Organization
 from pic.model.pass_through import SSO_PROVIDER
@@ -37,14 +38,12 @@ class MemberHistory:
     """The roles and users that a host has had.
 
     Attributes:
-        asked: The names by which its sources asked for the deployed members.
-        deployed: The members in the register. A renamed role has its new name.
-        live: The members in the target; the deployed ones where pic has not read them.
+        deployed: The members in the register, by their present names.
+        former_names: The names under which pic has deployed members who are now called otherwise.
     """
 
-    asked: Access = NO_ACCESS
     deployed: Access = NO_ACCESS
-    live: Access = NO_ACCESS
+    former_names: tuple[FormerName, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,12 +52,12 @@ class ResolvedMembers:
 
     Attributes:
         problems: A warning for each list with an unknown name.
-        unchanged: The lists of `MemberHistory.asked` that keep their members despite such a name.
+        followed: The former names by which the sources ask for members.
     """
 
     access: Access
     problems: tuple[Problem, ...] = ()
-    unchanged: Access = NO_ACCESS
+    followed: tuple[FormerName, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,6 +10,7 @@ from typing import Any
 
 from pic.model import serialise
 from pic.model.access_control.access import Access
+from pic.model.access_control.former_names import build_former_lists
 from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.access_control.widening import is_admitted
 from pic.model.backends import HealthCheck
@@ -43,9 +44,9 @@ def has_edited_backends(live: LiveResource, entry: HostEntry) -> bool:
     # Each combination has one possible declaration for each live health check.
     check_combinations = product(*map(_list_possible_declarations, live_checks))
     backend_lists = without_default_priority, live_backends
-    # The hash has the names of the roles, and the entry follows a role that has been renamed since.
-    former_roles = entry.former_members.roles or entry.access.roles
-    accesses = {entry.access, replace(entry.access, roles=former_roles)}
+    # The hash has the names of the members, and the entry follows one who has been renamed since.
+    former = build_former_lists(entry.access, entry.former_names).with_defaults(entry.access)
+    accesses = {entry.stored_access or entry.access, former}
     for candidates, declared_checks, access in product(backend_lists, check_combinations, accesses):
         declared_by_live_check = dict(zip(live_checks, declared_checks, strict=True))
         backends = [

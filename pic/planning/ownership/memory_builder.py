@@ -1,11 +1,9 @@
 """Builds a run's `Memory`: completes the register from Pulumi's state and from the live hosts."""
 
-from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from pic.model import names
-from pic.model.access_control.access import Access
 from pic.model.access_control.widening import find_widenings_to_approve, restrict_policy
 from pic.model.plan import LiveResource
 from pic.model.register import (
@@ -21,6 +19,7 @@ from pic.model.register import (
 from pic.model.snapshot import Snapshot
 from pic.model.writes import NO_WRITES
 from pic.planning.ownership.limits import Limits
+from pic.planning.ownership.member_ids import MemberIndex
 from pic.planning.ownership.memory import (
     NO_REGISTER,
     Memory,
@@ -44,11 +43,14 @@ def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings
         _with_awaited_entries(snapshot.state.carried, snapshot) if snapshot.state else NO_REGISTER
     )
     adopted = (registers or {}).get(ownership.earlier)
+    members = MemberIndex(snapshot.published)
     if adopted:
-        adopted = _with_awaited_entries(adopted, snapshot)
+        adopted = members.follow_renames(_with_awaited_entries(adopted, snapshot))
     # The state fills the gaps of the register. The live hosts show which entries wrongly say
-    # "private".
-    with_state = _with_state(register, carried, snapshot, ownership)
+    # "private". Both have the present names of roles and users.
+    with_state = _with_state(
+        members.follow_renames(register), members.follow_renames(carried), snapshot, ownership
+    )
     complete = _with_public_hosts_corrected(with_state, snapshot, ownership)
     complete = _drop_undone_logins(complete, snapshot, ownership)
     # Once there has been a register, labels alone no longer prove that an object is ours.
@@ -67,7 +69,7 @@ def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings
     memory = Memory(
         ownership=ownership,
         limits=Limits(settings),
-        register=_with_role_names(_with_former_members(complete, snapshot), snapshot),
+        register=complete,
         stored=register,
         strict=strict and bool(ownership.stack),
         hosts=host_by_object,
@@ -237,7 +239,7 @@ def _with_public_hosts_corrected(
         ):
             sso = bool(live.spec.http.sso)
             access = live.spec.access.in_force
-            hosts[live.host] = replace(hosts[live.host], sso=sso, access=access)
+            hosts[live.host] = replace(hosts[live.host].with_access(access), sso=sso)
     return replace(register, hosts=hosts)
 
 
@@ -259,49 +261,6 @@ def _drop_undone_logins(register: Register, snapshot: Snapshot, ownership: Owner
     return replace(register, hosts={**register.hosts, **corrected}) if corrected else register
 
 
-def _with_former_members(register: Register, snapshot: Snapshot) -> Register:
-    """Return a register that notes each list of roles or users of which a name has vanished.
-
-    The entry of a host follows the live names. Without this note, the next run would take a
-    role that was renamed in Pangolin for one that was replaced in the annotation.
-    """
-    members = snapshot.published.members if snapshot.published else None
-    if members is None:
-        return register
-    counts_by_part = {
-        "roles": Counter(role.name for role in members.roles),
-        "users": Counter(user.email.lower() or user.username for user in members.users),
-    }
-    hosts = dict(register.hosts)
-    for part, counts in counts_by_part.items():
-        if part in members.unread:
-            continue
-        for host, entry in hosts.items():
-            deployed = getattr(entry.access, part)
-            if deployed and any(counts[name] != 1 for name in deployed):
-                former = entry.former_members.with_defaults(Access(**{part: deployed}))
-                hosts[host] = replace(entry, former_members=former)
-    return replace(register, hosts=hosts)
-
-
-def _with_role_names(register: Register, snapshot: Snapshot) -> Register:
-    """Return a register whose roles have their present names in Pangolin, found by their ids."""
-    members = snapshot.published.members if snapshot.published else None
-    if members is None:
-        return register
-    name_by_id = {role.id: role.name for role in members.roles}
-    hosts = dict(register.hosts)
-    for host, entry in register.hosts.items():
-        names_and_ids = zip(entry.access.roles or (), entry.role_ids, strict=False)
-        roles = sorted((name_by_id.get(role_id, name), role_id) for name, role_id in names_and_ids)
-        # An entry that lacks the id of some role stays as it is.
-        if roles and len(roles) == len(entry.access.roles or ()):
-            access = replace(entry.access, roles=tuple(name for name, _ in roles))
-            role_ids = tuple(role_id for _, role_id in roles)
-            hosts[host] = replace(entry, access=access, role_ids=role_ids)
-    return replace(register, hosts=hosts)
-
-
 def _with_later_restrictions(stale: HostEntry, deployed: HostEntry) -> HostEntry:
     """Return a stale entry, updated with each restriction that was deployed after it.
 
@@ -313,10 +272,7 @@ def _with_later_restrictions(stale: HostEntry, deployed: HostEntry) -> HostEntry
     if find_widenings_to_approve(stale.declared, policy):
         policy = restrict_policy(stale.declared, policy)
     access = policy.to_access(stale.access.with_defaults(deployed.access)).in_force
-    role_ids = stale.role_ids if access.roles == stale.access.roles else ()
-    return replace(
-        stale, sso=policy.sso, block_access=policy.blocked, access=access, role_ids=role_ids
-    )
+    return replace(stale.with_access(access), sso=policy.sso, block_access=policy.blocked)
 
 
 def _bears_our_id(live: Iterable[LiveResource], ownership: Ownership) -> bool:

@@ -33,6 +33,7 @@ from pic.model.register import (
 )
 from pic.planning.ownership import edits, moves, write_notes
 from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.member_ids import MemberIndex
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import Entry
 from pic.settings.parse import Settings
@@ -41,7 +42,9 @@ _UNREAD_STATUSES = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
 # pic only observes these fields. Their change does not raise the serial, so digests stay valid.
 _UNVERSIONED = (
     "role_ids",
-    "former_members",
+    "user_ids",
+    "former_names",
+    "stored_access",
     "unmanaged",
     "second_name_of",
     "bypassed",
@@ -110,7 +113,7 @@ class RegisterBuilder:
         approved_owners: The namespaces that this run has approved as owners, by host.
         withheld: The hosts whose entry has another access than their declaration.
         removed_access: The access of each live host that the run removes.
-        role_ids: The id of each role of the organisation, by its name.
+        members: The roles and users of the organisation, for their ids.
         untouched: The hosts and records whose entry stays as it is.
         marks: The flags for the field `held` of each entry, such as `weakened:5`, by its name.
         default_logins: The hosts whose login came from `pic:defaultLogin`.
@@ -136,7 +139,7 @@ class RegisterBuilder:
     moved_from: Mapping[str, str] = field(default_factory=dict)
     withheld: Mapping[str, Withheld] = field(default_factory=dict)
     removed_access: Mapping[str, AccessPolicy] = field(default_factory=dict)
-    role_ids: Mapping[str, int] = field(default_factory=dict)
+    members: MemberIndex = field(default_factory=MemberIndex)
     gateways: Mapping[tuple[str, str], Collection[str]] = field(default_factory=dict)
     approved_owners: Mapping[str, Collection[str]] = field(default_factory=dict)
     untouched: Collection[str] = ()
@@ -175,6 +178,8 @@ class RegisterBuilder:
         planned = {host: self._make_host_entry(resource) for host, resource in resources.items()}
         for host, withheld in self.withheld.items():
             planned[host] = self._make_withheld_entry(withheld, is_live=host in resources)
+        for host, entry in planned.items():
+            planned[host] = self.members.with_ids(entry, old.hosts.get(host))
         planned.update(self.closed)
         hosts = {
             host: self._without_needless_change(
@@ -269,10 +274,10 @@ class RegisterBuilder:
             source = old.source
         gateways = tuple(sorted(self.gateways.get((resource.namespace, host), ())))
         moved_from = self.moved_from.get(host, "")
-        former_members = resource.former_members
+        former_names = resource.former_names
         # A hold may keep a list that no source has at the moment.
         if registered and (resource.held or host in self.held):
-            former_members = registered.former_members
+            former_names = registered.former_names
         set_by_others = resource.unmanaged
         # `keeps_hashes` is true only with the Integration API. There, a disabled host is noted
         # among the protection that others have set.
@@ -299,8 +304,7 @@ class RegisterBuilder:
             tenants=self._choose_tenants(resource, old),
             # After a failed move, the host is still in the namespace that it was to leave.
             moved_from="" if moved_from == resource.namespace else moved_from,
-            role_ids=self._find_role_ids(host, spec.access.roles or ()),
-            former_members=former_members,
+            former_names=former_names,
             unmanaged=set_by_others,
             former_uid=_find_former_uid(resource, registered, lives),
             shared=resource.shared,
@@ -381,10 +385,7 @@ class RegisterBuilder:
             spec_hash = serialise.hash_spec(replace(resource.spec, access=access))
         else:
             return entry
-        role_ids = self._find_role_ids(resource.host, access.roles or ())
-        return replace(
-            entry, spec_hash=spec_hash + serialise.EDITED, access=access, role_ids=role_ids
-        )
+        return replace(entry, spec_hash=spec_hash + serialise.EDITED, access=access)
 
     def _choose_tenants(self, resource: Resource, old: HostEntry | None) -> tuple[str, ...]:
         """Return the namespaces that own a host behind a Gateway; empty for other hosts.
@@ -430,7 +431,6 @@ class RegisterBuilder:
             access=access,
             # This hash matches no plan, so each run reads the host again.
             spec_hash=serialise.UNSETTLED if entry.spec_hash else "",
-            role_ids=self._find_role_ids(entry.host, approved.roles if access.roles else ()),
             unmanaged=entry.unmanaged
             if is_live
             else _compute_protection_by_others(approved, own=set_by_pic),
@@ -438,15 +438,6 @@ class RegisterBuilder:
             second_name_of=(last or entry).second_name_of,
             bypassed=(last or entry).bypassed,
         )
-
-    def _find_role_ids(self, host: str, roles: Sequence[str]) -> tuple[int, ...]:
-        """Return the id of each of a host's roles, or 0 if unknown; empty if all are unknown."""
-        if not roles:
-            return ()
-        old = self.memory.register.hosts.get(host)
-        stored_ids = dict(zip(old.access.roles or (), old.role_ids, strict=False)) if old else {}
-        ids = tuple(self.role_ids.get(name) or stored_ids.get(name, 0) for name in roles)
-        return ids if any(ids) else ()
 
     def _choose_spec_hash(
         self, resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]

@@ -5,13 +5,15 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from pic.core.remedies import Deploy
-from pic.model import serialise
+from pic.model import field_paths, serialise
 from pic.model.notices import NO_STOP, Notice, Reason, Stop
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
 from pic.run.run_context import RunContext
 from pic.run.status_checks.in_force import ExpectedAccess
 from pic.run.status_checks.written import WrittenAccessReader, read_deployed_access
+
+_USERS = field_paths.make_access_path("users")
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,6 +116,8 @@ def list_hosts_to_check(
         differing = [
             change.path for change in changed_fields.get(live.key, ()) if change.old or change.new
         ]
+        if planned and _has_planned_users(live, planned):
+            differing = [path for path in differing if not path.startswith(_USERS)]
         requested = desired.requested_access.get(live.key)
         yield HostUnderCheck(
             live=live,
@@ -129,3 +133,9 @@ def list_hosts_to_check(
             is_abandoned=live.host not in asked_for and not memory.is_awaited(live.host),
             is_closing=live.host in closed and not entry.closed,
         )
+
+
+def _has_planned_users(live: LiveResource, planned: Resource) -> bool:
+    """Say whether a host has the planned users, apart from those who have left."""
+    users = live.spec.access.users
+    return users is not None and live.drop_departed_users(users) == planned.spec.access.users

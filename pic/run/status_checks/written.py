@@ -94,7 +94,7 @@ class WrittenAccessReader:
             )
             obstacles += (problem.stop for _, problem in flaws)
             claims = checked.claims
-            access = self._merge_access(claims, live, entry)
+            access = self._merge_access(claims, entry)
         obstacles += self._find_unclear_protections(claims)
         unmet_keys = list(_find_unmet_keys(sources, claims, live))
         options = [claim.options for claim in claims]
@@ -127,14 +127,13 @@ class WrittenAccessReader:
         requested = self._requested_access.get(live.key)
         return requested is not None and requested.policy.sso and not live.policy.has_login
 
-    def _merge_access(
-        self, claims: Sequence[Claim], live: LiveResource, entry: HostEntry
-    ) -> Access:
+    def _merge_access(self, claims: Sequence[Claim], entry: HostEntry) -> Access:
         """Return the access that all claims allow, with the members' present names."""
-        access = access_merge.without_unshared_credentials(access_merge.merge_access(claims))
+        history = member_lists.make_history(entry)
+        merged = member_lists.merge_access(claims, history)
+        access = access_merge.without_unshared_credentials(merged)
         if not (access.roles or access.users):
             return access
-        history = member_lists.make_history(entry, live)
         return self._target.resolve_members(access, history, self._snapshot)
 
     def _fill_unnamed_parts(

@@ -111,6 +111,9 @@ def build_wanted_fields(
     """
     members = known or Members()
     emails = access.emails
+    users = access.users
+    if known and users:
+        users = known.drop_departed_users(users)  # Pangolin refuses a list with such an id.
     live_roles = {
         role_id: naming.find_role_name(members, role_id)
         for role_id in (live.role_ids if live else ())
@@ -125,9 +128,7 @@ def build_wanted_fields(
         "roles": _resolve_member_ids(
             access.roles, find_role, live_roles, "roles" in members.unread
         ),
-        "users": _resolve_member_ids(
-            access.users, find_user, live_users, "users" in members.unread
-        ),
+        "users": _resolve_member_ids(users, find_user, live_users, "users" in members.unread),
         "emails": None if emails is None else frozenset(emails),
         "rules": None if access.rules is None else tuple(build_pangolin_rules(access.rules)),
         "pass_through": access.pass_through,

@@ -11,6 +11,7 @@ from pic.model.notices import Ref
 from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
 from pic.model.published import Members
 from pic.model.resource_types import KIND
+from pic.model.spec import Spec
 from pic.targets.pangolin_api import spec_changes
 
 
@@ -60,6 +61,19 @@ class PangolinHost(LiveResource):
         # A private host that pic cannot list is held without being declared.
         if self.access.why and (resource.adopts or not resource.held):
             yield UNKNOWN_ACCESS
+
+    def drop_departed_users(self, names: tuple[str, ...]) -> tuple[str, ...]:
+        """Return a list without the users who are known to have left the organisation."""
+        return self.members.drop_departed_users(names) if self.members else names
+
+    @property
+    def held_spec(self) -> Spec:
+        """The spec that keeps the host as it is, but without the users who have left."""
+        spec = super(PangolinHost, self).held_spec
+        if not spec.access.users:
+            return spec
+        users = self.drop_departed_users(spec.access.users)
+        return replace(spec, access=replace(spec.access, users=users))
 
     def get_knowledge(self, part: Part) -> Knowledge:
         """Return whether a part of `policy` was read, is only remembered, or is unknown."""

@@ -8,6 +8,8 @@ from dataclasses import replace
 from typing import Any
 
 from pic.model.access_control.access import NO_ACCESS, Access
+from pic.model.access_control.former_names import FormerName
+from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.notices import Problem, Reason
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.published import BY_ID, Detail, Members, Published
@@ -40,76 +42,105 @@ def find_access_problem(access: Access, published: Published | None, host: str) 
 def resolve_members(
     access: Access, history: MemberHistory, published: Published | None, host: str
 ) -> ResolvedMembers:
-    """Return the access to deploy, and a problem for each list with an unknown role or user.
+    """Return the access to deploy, and warnings of the former and the unknown names in its lists.
 
-    An unchanged list keeps its members, as after the renaming of a role. An edited one loses the
-    unknown names. If pic could not list the members, `find_access_problem` reports that.
+    A former name stands for the member who had it, and any other unknown name is left out. If pic
+    could not list the members, `find_access_problem` reports that.
     """
-    if published is None or published.members is None:
-        return ResolvedMembers(access)
-    members = published.members
     problems = []
-    unchanged = NO_ACCESS
-    for part in ("roles", "users"):
-        names = getattr(access, part) or ()
-        unknown = _select_unknown_names(names, part, members)
-        if not unknown or part in members.unread:
+    followed: list[FormerName] = []
+    for part in MEMBERS:
+        names = getattr(access, part)
+        if not names:
             continue
-        admitted = set(names).difference(unknown)
-        meant = set(unknown) if part == "roles" else _guess_users(unknown, members)
-        asked_before = getattr(history.asked, part) or ()
-        outcome = f"pic applies the list without {_format_names(unknown)}"
-        if _is_unchanged(set(asked_before), admitted, meant):
-            unchanged = _with_list(unchanged, part, asked_before)
-            if staying := _find_staying_members(history, part, members) - admitted:
-                admitted |= staying
-                outcome = (
-                    f"Until you edit the list, pic leaves {_format_names(sorted(staying))} on it"
-                )
-        why = next(
-            _describe_unusable_names(_with_list(Access(), part, unknown), members, published.org)
+        members = published.members if published else None
+        if members and part in members.unread:
+            members = None
+        if renamed := list(_select_former_names(names, part, history, members)):
+            followed += renamed
+            message = _describe_renames(names, part, renamed)
+            problems.append(Problem(Reason.INVALID_ANNOTATION, message, host))
+            others = set(names).difference(*(former.select_spellings(names) for former in renamed))
+            names = tuple(sorted(others.union(former.new for former in renamed)))
+        if published and members:
+            names, warning = _drop_unknown_names(names, part, history, members, published.org)
+            if warning:
+                problems.append(Problem(Reason.INVALID_ANNOTATION, warning, host))
+        access = _with_list(access, part, names)
+    return ResolvedMembers(access, tuple(problems), tuple(followed))
+
+
+def _drop_unknown_names(
+    names: tuple[str, ...], part: Part, history: MemberHistory, members: Members, org: str
+) -> tuple[tuple[str, ...], str]:
+    """Return the list to deploy, and a warning if a name fits no member or several."""
+    unknown = _select_unknown_names(names, part, members)
+    if not unknown:
+        return names, ""
+    # A deployed member stays if a second one has got the same name.
+    fitting = {found for name in unknown for found in _list_namesakes(name, part, members)}
+    staying = fitting.intersection(getattr(history.deployed, part) or ())
+    outcome = f"pic applies the list without {_format_names(unknown)}"
+    if staying:
+        outcome = f"pic leaves the deployed {_format_names(sorted(staying))} on the list"
+    why = next(_describe_unusable_names(_with_list(NO_ACCESS, part, names), members, org))
+    return tuple(sorted(set(names).difference(unknown) | staying)), f"{why}. {outcome}"
+
+
+def _select_former_names(
+    names: Sequence[str], part: Part, history: MemberHistory, members: Members | None
+) -> Iterator[FormerName]:
+    """Yield the former names by which a list asks for members.
+
+    Whoever has got such a name since inherits nothing, until the list has had the new name.
+    `members` is None if pic has not listed them.
+    """
+    written = [
+        former
+        for former in history.former_names
+        if former.part is part and former.select_spellings(names)
+    ]
+    for former in written:
+        is_free = members is not None and not any(
+            _list_namesakes(name, part, members) for name in former.old
         )
-        problems.append(Problem(Reason.INVALID_ANNOTATION, f"{why}. {outcome}", host))
-        access = _with_list(access, part, tuple(sorted(admitted)))
-    return ResolvedMembers(access, tuple(problems), unchanged)
+        if former.is_retired:
+            # Several members may have had one name in turn.
+            is_shared = sum(other.old == former.old for other in written) > 1
+            if is_free and not is_shared:
+                yield former
+        elif is_free or former.new not in names:
+            yield former
+
+
+def _describe_renames(names: Sequence[str], part: Part, renamed: Sequence[FormerName]) -> str:
+    old = dict.fromkeys(
+        name for former in renamed for name in sorted(former.select_spellings(names))
+    )
+    new = _format_names([former.new for former in renamed])
+    return (
+        f"sso-{part} names {_format_names(list(old))}, which Pangolin now calls {new}."
+        f" pic applies the list with {new}. Write that in the annotation"
+    )
 
 
 def _select_unknown_names(names: Sequence[str], part: str, members: Members) -> tuple[str, ...]:
     """Return the names in a list of `roles` or `users` that fit no member, or several."""
     if part == "roles":
         return tuple(name for name in names if find_role_id(members, name) is None)
-    return tuple(name for name in names if find_user_id(members, name) is None)
+    return tuple(name for name in names if len(_find_users(members, name)) != 1)
 
 
-def _find_staying_members(history: MemberHistory, part: str, members: Members) -> set[str]:
-    """Return the present names of the roles or users that pic has deployed."""
-    deployed = getattr(history.deployed, part) or ()
-    live = set(getattr(history.live, part) or ())
-    vanished = set(_select_unknown_names(deployed, part, members)) - live
-    staying = set(deployed) - vanished
-    # The register has no ids of users, so only the live list shows a new address. If more names
-    # have appeared there than have vanished, someone has added one, and pic cannot tell which.
-    appeared = live.difference(deployed)
-    if len(appeared) <= len(vanished):
-        staying |= appeared
-    # A user without a name has left the organisation, and Pangolin refuses a list with that id.
-    return {name for name in staying if part == "roles" or not name.startswith(BY_ID)}
+def _list_namesakes(name: str, part: Part, members: Members) -> list[str]:
+    """Return the present name of each role or user that a written name fits."""
+    if part is Part.ROLES:
+        return [role.name for role in members.roles if role.name == name and not role.admin]
+    return [find_user_name(members, user_id) for user_id in _find_users(members, name)]
 
 
 def _format_names(names: Sequence[str]) -> str:
     text = ", ".join(names[:_MOST_NAMES])
     return f"{text} and {len(names) - _MOST_NAMES} more" if len(names) > _MOST_NAMES else text
-
-
-def _is_unchanged(deployed: set[str], known: set[str], unknown: set[str]) -> bool:
-    """Say whether a list differs from the deployed one only because Pangolin has lost a name."""
-    return known < deployed and deployed - known <= unknown
-
-
-def _guess_users(unknown: Sequence[str], members: Members) -> set[str]:
-    """Return the spellings in which pic may have deployed users whose names it cannot resolve."""
-    namesakes = (user.email.lower() for user in members.users if user.username in unknown)
-    return {*unknown, *map(str.lower, unknown), *namesakes}
 
 
 def _with_list(access: Access, part: str, names: tuple[str, ...]) -> Access:
@@ -134,9 +165,14 @@ def _describe_unusable_names(access: Access, members: Members, org: str) -> Iter
     for name in access.users or ():
         count = len(_find_users(members, name))
         if count == 0:
+            advice = "delete the name"
+            if access.users == (name,):
+                # An empty list is invalid, and without the annotation the login would end.
+                advice += ', and write sso: "true" in place of an empty sso-users'
             yield (
                 f"sso-users names {name}, but organisation {org} has no user with that email"
-                " address or username. Correct the name, or add the user in Pangolin's dashboard"
+                f" address or username. If the user has left, {advice}. Otherwise correct the name,"
+                " or invite the user in Pangolin's dashboard"
             )
         elif count > 1:
             yield (
@@ -175,6 +211,8 @@ def find_role_id(members: Members, name: str) -> int | None:
 
 def find_user_id(members: Members, name: str) -> str | None:
     """Return the id of the user with an email, else with a name; None if none or several."""
+    if name.startswith(BY_ID):
+        return name[1:]
     ids = _find_users(members, name)
     return ids[0] if len(ids) == 1 else None
 
@@ -182,7 +220,7 @@ def find_user_id(members: Members, name: str) -> str | None:
 def _find_users(members: Members, name: str) -> list[str]:
     """Return the ids of all users that a name fits."""
     if name.startswith(BY_ID):
-        return [name[1:]]
+        return [user.id for user in members.users if user.id == name[1:]]
     by_email = [user.id for user in members.users if user.email.lower() == name.lower()]
     return by_email or [user.id for user in members.users if user.username == name]
 
@@ -196,7 +234,7 @@ def find_role_name(members: Members | None, number: int) -> str:
 def find_user_name(members: Members | None, identifier: str) -> str:
     """Return the email of a user, else the name; the id if it is not known."""
     users = members.users if members else ()
-    names = (user.email.lower() or user.username for user in users if user.id == identifier)
+    names = (user.name for user in users if user.id == identifier)
     return next(names, f"{BY_ID}{identifier}")
 
 

@@ -190,13 +190,14 @@ def _load_effective_policy(
     asked_lists = set(asked).intersection(LISTS)
     known = (asked_lists | switched_off.difference(MEMBERS)) - live.unread.keys()
     found = access.convert_live_access(live, _make_asked_access(known), members)
+    users = found.users or ()
     policy = replace(
         build_listed_policy(row),
         blocked=bool(live.get_flag(BLOCK)),
         sso=bool(live.get_flag(SSO)),
         rules=found.rules or (),
         roles=found.roles or (),
-        users=found.users or (),
+        users=members.drop_departed_users(users) if members else users,
         emails=(found.emails or ()) if live.get_flag(WHITELIST) else None,
         shared=shared_policy_id or 0,
     )

@@ -77,7 +77,7 @@ def test_added_users_are_held_and_so_is_the_unknown_one_once_he_has_an_account(p
 
 
 @pytest.mark.parametrize("never_known", ["", ", Typo"])
-def test_a_renamed_role_stays_until_its_list_is_edited(publisher, never_known):
+def test_a_renamed_role_stays_while_its_list_names_it(publisher, never_known):
     deploy(publisher, ANN, BOB, sso_roles="Devs, Ops")
     roles = f"Devs, Ops{never_known}"
     deploy(publisher, ANN, BOB, sso_roles=roles)
@@ -88,6 +88,8 @@ def test_a_renamed_role_stays_until_its_list_is_edited(publisher, never_known):
         assert admitted(publisher) == {"Devs", "Operations", BOB}
 
     deploy(publisher, BOB, sso_roles="Ops")
+    assert admitted(publisher) == {"Operations", BOB}
+    deploy(publisher, BOB, sso_roles="Typo")
     assert admitted(publisher) == {BOB}
 
 

@@ -1,0 +1,89 @@
+"""Keeps the names of the register's roles and users in step with their ids. No I/O.
+
+Planning compares names. So a run first gives each deployed member the name that its id has in the
+organisation now. The live list of a host has no say in that, since anyone may have edited it.
+"""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+
+from pic.model.access_control.former_names import FormerName
+from pic.model.access_control.policy import MEMBERS, Part
+from pic.model.published import Published
+from pic.model.register import HostEntry, Register
+
+
+class MemberIndex:
+    """The names and ids of an organisation's roles and users, as far as a run has listed them."""
+
+    def __init__(self, published: Published | None = None) -> None:
+        self._names: dict[Part, dict[str, str]] = {}
+        members = published.members if published else None
+        if members and Part.ROLES not in members.unread:
+            self._names[Part.ROLES] = {str(role.id): role.name for role in members.roles}
+        if members and Part.USERS not in members.unread:
+            self._names[Part.USERS] = {user.id: user.name for user in members.users}
+        self._ids = {part: _index_unique_names(self._names.get(part, {})) for part in MEMBERS}
+
+    def follow_renames(self, register: Register) -> Register:
+        """Return a register in which each role and user has its present name, and its id."""
+        if not self._names or not register.hosts:
+            return register
+        hosts = dict(register.hosts)
+        for part in self._names:
+            for host, entry in hosts.items():
+                if getattr(entry.access, part) or entry.former_names:
+                    hosts[host] = self._follow_list(entry, part)
+        return replace(register, hosts=hosts)
+
+    def with_ids(self, entry: HostEntry, old: HostEntry | None) -> HostEntry:
+        """Return an entry with its members' ids. `old` has those that a name does not tell."""
+        for part in MEMBERS:
+            if names := getattr(entry.access, part):
+                stored = old.index_member_ids(part) if old else {}
+                ids = {name: self._ids[part].get(name) or stored.get(name, "") for name in names}
+                entry = entry.with_members(part, ids)
+        return entry
+
+    def _follow_list(self, entry: HostEntry, part: Part) -> HostEntry:
+        """Return an entry with the present names in one list, and with notes of the former ones."""
+        ids: dict[str, str] = {}
+        former_names = {
+            (former.part, former.old, former.new): former
+            for former in self._update_former_names(entry, part)
+        }
+        stored_access = entry.stored_access
+        for name, stored_id in entry.index_member_ids(part).items():
+            id_of_name = self._ids[part].get(name, "")
+            member_id = stored_id or id_of_name
+            # A member who has gone keeps the name, so an account that is made again takes over.
+            present = self._names[part].get(member_id, name)
+            ids[present] = member_id
+            if present != name:
+                former_names[part, (name,), present] = FormerName(part, (name,), present, member_id)
+            if not id_of_name or id_of_name != member_id:
+                stored_access = stored_access or entry.access
+        if ids:
+            entry = entry.with_members(part, dict(sorted(ids.items())))
+        return replace(
+            entry, former_names=tuple(sorted(former_names.values())), stored_access=stored_access
+        )
+
+    def _update_former_names(self, entry: HostEntry, part: Part) -> Iterator[FormerName]:
+        """Yield an entry's former names, unless the member has gone or has that name again."""
+        for former in entry.former_names:
+            if former.part is not part:
+                yield former
+                continue
+            member_id = former.id or entry.index_member_ids(part).get(former.new)
+            member_id = member_id or self._ids[part].get(former.new, "")
+            present = self._names[part].get(member_id)
+            if present and present not in former.old:
+                yield replace(former, new=present, id=member_id)
+
+
+def _index_unique_names(names: Mapping[str, str]) -> dict[str, str]:
+    """Return the id for each name that only one member has, given the name for each id."""
+    counts = Counter(names.values())
+    return {name: member_id for member_id, name in names.items() if counts[name] == 1}
