@@ -81,7 +81,7 @@ def without_added_members(access: Access, deployed: Access) -> Access:
             still_live = tuple(
                 member for member in live_members if is_admitted(member, deployed_members)
             )
-            # If no deployed member is live any more, keep the deployed list. In the register, an
-            # empty list would mean that pic does not manage the list.
-            lists[part.value] = still_live or deployed_members
+            # Pangolin cannot store an empty whitelist, so that case is left to the guard.
+            if still_live or part is not Part.EMAILS:
+                lists[part.value] = still_live
     return replace(access, **lists)

@@ -366,26 +366,18 @@ class RegisterBuilder:
         """Return the entry of a held host, without the edits that someone has made in Pangolin.
 
         A held host is declared as it is live, edits included. Its entry must not record those as
-        pic's own work. So the entry keeps the old hash if the backends were edited, and drops added
-        roles, users and emails. The suffix `EDITED` on the hash makes later runs read the host
-        again.
+        pic's own work. So the entry keeps the old hash if the backends were edited. The suffix
+        `EDITED` on the hash makes later runs read the host again.
         """
-        # If the host still has a source, the annotations decide its roles, users and emails.
-        access = entry.access
-        if not resource.owners:
-            access = edits.without_added_members(access, old.access)
         lives = [
             live
             for live in self.inventory.get_own_objects(resource.host)
             if live.key == resource.key
         ]
-        if any(edits.has_edited_backends(live, old) for live in lives):
-            spec_hash = serialise.parse_deployed_hash(old.spec_hash)
-        elif access != entry.access:
-            spec_hash = serialise.hash_spec(replace(resource.spec, access=access))
-        else:
+        if not any(edits.has_edited_backends(live, old) for live in lives):
             return entry
-        return replace(entry, spec_hash=spec_hash + serialise.EDITED, access=access)
+        spec_hash = serialise.parse_deployed_hash(old.spec_hash)
+        return replace(entry, spec_hash=spec_hash + serialise.EDITED)
 
     def _choose_tenants(self, resource: Resource, old: HostEntry | None) -> tuple[str, ...]:
         """Return the namespaces that own a host behind a Gateway; empty for other hosts.
