@@ -1,10 +1,19 @@
 """Checks a host whose list of roles or users has a name that Pangolin does not know.
 
-1. A list that nobody has edited loses no member, even if a role has got another name.
+1. A list loses no member whom it still names, even if that member has got another name.
 2. The rest of the host is deployed, such as a new backend.
 """
 
 from tests.histories.steps import WORDS, full_name
+
+
+def _select_lasting_names(old, new):
+    """Return the annotations of roles and users with the names that an edit has left in them."""
+    lists = {}
+    for key in sorted(old.keys() & new.keys() & {"sso-roles", "sso-users"}):
+        if names := set(old[key].split(", ")) & set(new[key].split(", ")) - {""}:
+            lists[key] = ", ".join(sorted(names))
+    return lists
 
 
 class Members:
@@ -29,19 +38,19 @@ class Members:
                 continue
             annotations = self._tenants.ingresses[asking[0]]
             if last and last[1] == self._before[host]:
-                unchanged = dict(annotations.items() & last[0].items())
-                self._referee.report(2, host, self._check_lists(case, live.door, unchanged))
+                named = _select_lasting_names(last[0], annotations)
+                self._referee.report(2, host, self._check_lists(case, live.door, named))
             if last and last[0] == annotations:
                 self._referee.report(5, host, self._check_backend(case, live, asking[0]))
             self._last[host] = annotations, sight
 
-    def _check_lists(self, case, door, unchanged):
-        for part in ("roles", "users"):
-            text = unchanged.get(f"sso-{part}")
-            if not text or part not in case.record.written or part in case.record.edited:
+    def _check_lists(self, case, door, named):
+        for part, members in self._tenants.read_parts("", named):
+            if part not in case.record.written or part in case.record.edited:
                 continue
-            if getattr(self._before[case.host].lives[0].door, part) - getattr(door, part):
-                yield "an unchanged list loses a member", f"{text} at {door}"
+            before = getattr(self._before[case.host].lives[0].door, part)
+            if (before & members) - getattr(door, part):
+                yield "a list loses a member whom it names", f"{named} at {door}"
 
     def _check_backend(self, case, live, ingress):
         (ask,) = case.asks
