@@ -100,7 +100,7 @@ def test_without_the_state_the_register_says_what_was_deployed(host):
     assert says(result.out, HOST, "allow path /*")
 
 
-def test_a_run_during_a_held_removal_hides_no_edit(host):
+def test_a_run_during_a_held_removal_takes_out_an_added_role(host):
     host.deploy(**OPS)
     host.lab.settings |= NO_REMOVALS
     host.site.delete("Ingress", "red", "a")
@@ -108,7 +108,9 @@ def test_a_run_during_a_held_removal_hides_no_edit(host):
     assert host.ask("drift").code == 0
     host.edit_in_dashboard("roles", ("Devs", "Ops"))
 
+    assert host.ask("drift").code == 7
+    assert says(host.read_status()[1]["message"], "Devs")
+
     host.lab.up()
 
-    assert (host.admits("dev"), host.ask("drift").code) == (True, 7)
-    assert says(host.read_status()[1]["message"], "Devs", "dashboard")
+    assert (host.admitted, host.ask("drift").code) == ({"ops"}, 0)

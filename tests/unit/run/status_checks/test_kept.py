@@ -76,9 +76,6 @@ def test_edited_roles_are_noticed_until_a_run_removes_a_further_one(stack, way):
     assert stack.row()[1]["state"] == "error"
 
     stack.do(Up())
-    if way == "held":
-        assert [it["link"] for it in stack.row()[1]["problems"]] == ["protection"]
-        stack.do(Apply("red/a2", ROLES), Up(), Delete("red/a2"))
     assert stack.row()[1]["state"] == "ready"
     assert "Devs" not in stack.world.ask("prod", "explain", "a.example.com").out
 
