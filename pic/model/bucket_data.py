@@ -34,7 +34,8 @@ def serialise(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
     """
     entries = sorted(entries, key=lambda entry: entry.host)
     content = _serialise_entries(bucket, entries)
-    if count_bytes(content) <= MOST_BYTES:
+    has_ids = any(isinstance(entry, HostEntry) and entry.user_ids for entry in entries)
+    if not has_ids or count_bytes(content) <= MOST_BYTES:
         return content
     # A release that stored no ids of users may have filled the bucket. Their names must do then.
     without_ids = [
