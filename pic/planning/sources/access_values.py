@@ -32,6 +32,8 @@ _ACTIONS = (ALLOW, DENY, PASS)
 _EMAIL = re.compile(
     r"\*@[\w.-]+\.[a-z]{2,}|([\w'+-]+\.)*[\w'+-]*[\w+-]@([a-z0-9][a-z0-9-]*\.)+[a-z]{2,}", re.ASCII
 )
+# An identity provider may give a user an address that a whitelist would not take.
+_LIKE_EMAIL = re.compile(r"[^@#][^@]*@[^@.]+(\.[^@.]+)+")
 _SECRET = re.compile(HOST_PATTERN.replace("A-Z", ""))
 # ASCII without the space and the backtick, which would end the rule of the proxy.
 _PATH = re.compile(r"/[!-_a-~]*")
@@ -43,16 +45,29 @@ class UnusableError(ValueError):
 
 
 def parse_names(text: str) -> tuple[str, ...]:
-    """Return the names in a list of roles or users."""
-    found = sorted(set(lists.split_items(text)) - {""})
-    if not found or not all(map(str.isprintable, found)):
-        raise UnusableError("names, separated by commas")
-    return tuple(found)
+    """Return the usernames and email addresses in a list."""
+    found = {name for item in lists.split_items(text) for name in _split_addresses(item)} - {""}
+    _check_names(found)
+    return tuple(sorted(found))
+
+
+def _split_addresses(item: str) -> list[str]:
+    """Split an item at spaces and semicolons if each part is an address. A username stays whole."""
+    parts = lists.split_items(", ".join(item.replace(";", " ").split()))
+    return parts if parts and all(map(_LIKE_EMAIL.fullmatch, parts)) else [item]
 
 
 def parse_roles(text: str) -> tuple[str, ...]:
     """Return the roles besides that of administrators, who pass every login without being named."""
-    return tuple(name for name in parse_names(text) if name != ADMIN)
+    found = set(lists.split_items(text)) - {""}
+    # Like a space, a tab may stand where a comma was meant. Only the existing roles can tell.
+    _check_names({name.expandtabs() for name in found})
+    return tuple(sorted(found - {ADMIN}))
+
+
+def _check_names(names: set[str]) -> None:
+    if not names or not all(map(str.isprintable, names)):
+        raise UnusableError("names, separated by commas")
 
 
 def parse_emails(text: str) -> tuple[str, ...]:
