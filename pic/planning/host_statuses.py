@@ -20,7 +20,7 @@ def decide_statuses(desired: Desired, plan: Plan) -> dict[str, HostStatus]:
     """Return the status of each host that a source asks for, or that the plan declares or holds."""
     requested = (
         *(resource.host for resource in desired.resources),
-        *(refusal.host for refusal in _select_faults(desired.refused_hosts)),
+        *(refusal.host for refusal in select_faults(desired.refused_hosts)),
         *desired.obstacles,
         *desired.claimants,
     )
@@ -36,7 +36,7 @@ def decide_statuses(desired: Desired, plan: Plan) -> dict[str, HostStatus]:
 
     requested_names = (
         *(record.host for record in desired.records),
-        *(refusal.host for refusal in _select_faults(desired.refused_records)),
+        *(refusal.host for refusal in select_faults(desired.refused_records)),
     )
     dns = dict.fromkeys(requested_names, PlanState.REFUSED)
     for host, by_family in records.items():
@@ -60,13 +60,14 @@ def _decide_planned_states(plan: Plan) -> dict[str, PlanState]:
     return states
 
 
-def _select_faults(refusals: Iterable[RefusedClaim]) -> list[RefusedClaim]:
+def select_faults(refusals: Iterable[RefusedClaim]) -> list[RefusedClaim]:
+    """Return the refusals that someone has to correct."""
     return [refusal for refusal in refusals if refusal.problem.reason not in SOLVER_OR_CANARY]
 
 
 def count_refused_hosts(desired: Desired, plan: Plan) -> int:
     """Return how many hosts are refused. A rule without a usable host counts for its source."""
-    refusals = _select_faults((*desired.refused_hosts, *desired.refused_records))
+    refusals = select_faults((*desired.refused_hosts, *desired.refused_records))
     nameless = {refusal.ingress.key for refusal in refusals if not refusal.host}
     states = [status.state for status in plan.statuses.values()]
     return len(nameless) + states.count(PlanState.REFUSED)
