@@ -461,6 +461,11 @@ class Reason(StrEnum):
         " annotations, pic refuses new hosts of the Ingress, and changes its existing hosts only"
         " to add protection.",
     )
+    MISTYPED_ROLES = _declare_warning(
+        "MistypedRoles",
+        "An item of sso-roles consists of existing roles, but lacks a comma or has the wrong case.",
+        "Correct the list. Until then, the status and the check of protections fail.",
+    )
     NAMESPACE_ASSUMED = _declare_normal(
         "NamespaceAssumed",
         "Objects in manifest files name no namespace, as in the output of helm template. pic puts"

@@ -1,5 +1,6 @@
 """Keeps what tenants have written, and says what the docs make of it for each host."""
 
+import re
 from collections import Counter
 from dataclasses import dataclass, field
 from fnmatch import fnmatch
@@ -80,7 +81,17 @@ def is_allowed(namespace, address, port, settings):
 
 
 def _names(value):
-    return [it.strip() for it in value.split(",")]
+    separators = r"[,;\s]+" if "@" in value else ","
+    return [name.strip() for name in re.split(separators, value.strip())]
+
+
+def _find_mistyped_roles(value, roles):
+    """Yield the id of each role in an item such as `ops` or `Ops Devs`. All roles are one word."""
+    ids = {name.lower(): number for name, number in roles.items()}
+    for item in set(_names(value)).difference(roles):
+        words = item.lower().replace(";", " ").split()
+        if ids.keys() >= set(words):
+            yield from map(ids.get, words)
 
 
 class Ask(NamedTuple):
@@ -446,7 +457,8 @@ class Tenants:
             if key == "sso-roles":
                 # An unchanged list keeps a role that has got another name.
                 ids = ROLES | self.roles
-                yield "roles", frozenset(ids[name] for name in _names(value) if name in ids)
+                named = frozenset(ids[name] for name in _names(value) if name in ids)
+                yield "roles", named.union(_find_mistyped_roles(value, self.roles))
             elif key == "sso-users":
                 yield (
                     "users",

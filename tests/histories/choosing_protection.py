@@ -29,7 +29,7 @@ _MEMBERS = {
     "sso-roles": ("Devs, Ops", "Devs, Nobody", "Ops, Nobody", "Nobody"),
     "sso-users": (
         "ann@example.com, bob@example.com",
-        "carl@example.com, bob@example.com",
+        "carl@example.com bob@example.com",
         "carl@example.com",
     ),
 }

@@ -1,4 +1,4 @@
-"""Fails `pic up --check-protection` if a protection is not in force after the run.
+"""Fails `pic up --check-protection` if a protection is not in force, or roles are mistyped.
 
 The run has read every host before it deployed, so the check reads again only what the run has tried
 to change. It judges nothing itself: the rows of `pic status` say which protections are at risk.
@@ -16,6 +16,7 @@ from pic.cluster.status import StatusRow
 from pic.core import logs, wording
 from pic.core.errors import FailedError, InterruptedRunError, PicError, SettingsError, TargetError
 from pic.core.text import make_visible
+from pic.model.notices import Notice, Reason
 from pic.model.problems import Link, Risk
 from pic.planning.guard import refusals as guard
 from pic.report.layout.blocks import Block, format_count, format_section, format_sentence
@@ -83,6 +84,7 @@ def _read_and_check(
     )
 
     hosts = [_build_block(row) for row in report.rows if row.risks]
+    hosts += _build_slip_blocks(context.plan.notices)
     unread = [str(failure) for failure in context.plan.unread]
     if hosts or unread:
         return ProtectionCheck(hosts, _make_error(hosts, unread))
@@ -136,9 +138,21 @@ def _build_block(row: StatusRow) -> Block:
     return Block("!", row.host or "/".join(row.key), label, details=details)
 
 
+def _build_slip_blocks(notices: Sequence[Notice]) -> list[Block]:
+    """Return a block for each mistyped list of roles, also of a host that is refused for it."""
+    slips = {
+        (notice.host or "", format_sentence(notice.message))
+        for notice in notices
+        if notice.reason is Reason.MISTYPED_ROLES
+    }
+    label = "waiting for a corrected list of roles"
+    return [Block("!", host, label, details=(message,)) for host, message in sorted(slips)]
+
+
 def _make_error(hosts: Sequence[Block], unread: Sequence[str]) -> PicError:
     """Return the error that names the hosts, and says what pic could not read."""
-    title = f"the check of protections has failed for {format_count(len(hosts), 'host')}"
+    count = format_count(len({block.name for block in hosts}), "host")
+    title = f"the check of protections has failed for {count}"
     section = format_section(title, hosts)
     if not unread:
         return FailedError(section)

@@ -61,6 +61,7 @@ def _find_cause_of_unexposed_host(host: Json) -> str:
         "a change at a proxy is not approved": host["state"] == accounts.SHARED,
         "a backend is missing or invalid": host["reason"] in NO_BACKEND,
         "rules contradict each other": host["reason"] == Reason.RULE_CONFLICT,
+        "a list of roles is mistyped": host["reason"] == Reason.MISTYPED_ROLES,
         "a resource is missing": host.get("lost"),
         "a hold keeps a host down": host.get("down"),
     }

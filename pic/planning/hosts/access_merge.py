@@ -49,18 +49,18 @@ def merge_access(claims: Sequence[Claim]) -> Access:
     if all(requested is NO_ACCESS for requested in access):
         return NO_ACCESS
     return Access(
-        _intersect_lists(_list_requested_values(claims, "roles")),
-        _intersect_lists(_list_requested_values(claims, "users")),
-        _intersect_lists(_list_requested_values(claims, "emails")),
+        _intersect_lists(list_requested_values(claims, "roles")),
+        _intersect_lists(list_requested_values(claims, "users")),
+        _intersect_lists(list_requested_values(claims, "emails")),
         _merge_claim_rules(claims),
         OptionValues(
             {option: next(iter(_list_option_values(claims, option)), None) for option in OPTIONS}
         ),
         headers=_find_first_value(requested.headers for requested in access),
         response_headers=_find_first_value(requested.response_headers for requested in access),
-        password=_find_common_stamp(_list_requested_values(claims, "password")),
-        pincode=_find_common_stamp(_list_requested_values(claims, "pincode")),
-        basic_auth=_find_common_stamp(_list_requested_values(claims, "basic_auth")),
+        password=_find_common_stamp(list_requested_values(claims, "password")),
+        pincode=_find_common_stamp(list_requested_values(claims, "pincode")),
+        basic_auth=_find_common_stamp(list_requested_values(claims, "basic_auth")),
         private=_find_first_value(requested.private for requested in access),
     )
 
@@ -126,7 +126,7 @@ def _find_common_stamp(stamps: Sequence[str]) -> str | None:
     return stamps[0] if len(set(stamps)) == 1 else ""
 
 
-def _list_requested_values(claims: Sequence[Claim], part: str) -> list[Any]:
+def list_requested_values(claims: Sequence[Claim], part: str) -> list[Any]:
     """Return the value of each claim that sets `part`, a field of `Access` such as "roles".
 
     The caller keeps what all values have in common. So `()`, which means nobody, is added if a
@@ -284,7 +284,7 @@ def _make_tunnel_key(claim: Claim) -> object:
 def _has_disagreement(claims: Sequence[Claim], part: str) -> bool:
     """Say whether claims ask for different values of `part`, a field of `Access`."""
     if part != "rules":
-        return len(set(_list_requested_values(claims, part))) > 1
+        return len(set(list_requested_values(claims, part))) > 1
     # Denials that go first are no disagreement. A source without further rules disagrees only if
     # another source's `allow` would skip its login.
     _, rests = _split_at_denials(_collect_rule_lists(claims))

@@ -1,51 +1,65 @@
 """Decides on the lists of roles and users that have a name which the target does not know. No I/O.
 
 Such a name affects only its own list. If a member of the host has had it, it stands for that
-member. Otherwise the list is deployed without it.
+member. Otherwise the list is deployed without it. Only a take-over waits, and a new host that has
+no known name at all.
 """
 
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from pic.model.access_control.access import Access
+from pic.core import lists
+from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.former_names import FormerName
+from pic.model.notices import Problem
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim, ClaimedHost, MergedHost
+from pic.planning.hosts.role_slips import RoleSlips
 from pic.planning.hosts.rules import HostRules, MemberHistory, ResolvedMembers
 from pic.planning.ownership.inventory import Inventory
+from pic.planning.sources.access_values import ADMIN
+from pic.planning.sources.keys import PASSING, PREFIX
 
 
 def resolve_members(
     claimed: ClaimedHost, access: Access, rules: HostRules, inventory: Inventory
 ) -> ResolvedMembers:
-    """Return the members to deploy. A new host keeps its unknown names, and is refused for them."""
-    history = _find_history(claimed, inventory) if access.roles or access.users else None
+    """Return the members to deploy. A host that has to wait for its unknown names keeps them."""
+    history = _find_history(claimed, rules, inventory) if access.roles or access.users else None
     if history is None:
         return ResolvedMembers(access)
     return rules.resolve_members(access, history, claimed.host)
 
 
-def without_tolerated_names(
+def find_obstacle(
     claimed: ClaimedHost, access: Access, rules: HostRules, inventory: Inventory
-) -> Access:
-    """Return a resolved access without the unknown names that are no obstacle to its host.
+) -> Problem | None:
+    """Return why the target cannot take a resolved access; None if it can."""
+    if access is NO_ACCESS:
+        return None
+    if _find_history(claimed, rules, inventory) is None:
+        slips = make_role_slips(claimed, rules, inventory)
+        problems = (problem for claim in claimed.claims for problem in slips.find_problems(claim))
+        return next(problems, None) or rules.check_members(access, claimed.host)
+    # A list that keeps its members may still have an unknown name, such as one that fits two users.
+    known = rules.resolve_members(access, MemberHistory(), claimed.host).access
+    return rules.check_members(known, claimed.host)
 
-    A list that keeps its members may still have such a name, for example one that fits two users.
-    """
-    if not (access.roles or access.users) or _find_history(claimed, inventory) is None:
-        return access
-    return rules.resolve_members(access, MemberHistory(), claimed.host).access
+
+def make_role_slips(claimed: ClaimedHost, rules: HostRules, inventory: Inventory) -> RoleSlips:
+    """Return the finder of the mistyped roles of a host."""
+    return RoleSlips(rules.published, _find_entry(claimed, inventory), claimed.live)
 
 
 def with_former_names(merged: MergedHost, rules: HostRules, inventory: Inventory) -> MergedHost:
     """Note the former names of a host's members on its resource, and which of them are in use."""
     claimed = merged.claimed
-    history = _find_history(claimed, inventory) if merged.resource else None
+    history = _find_history(claimed, rules, inventory) if merged.resource else None
     if merged.resource is None or history is None or not history.former_names:
         return merged
-    asked = rules.normalise_users(merge_access(claimed.claims, history))
+    asked = rules.normalise_users(merge_claimed_access(claimed, rules, inventory))
     followed = rules.resolve_members(asked, history, claimed.host).followed
     former_names = tuple(
         replace(former, is_retired=former not in followed) for former in history.former_names
@@ -53,10 +67,11 @@ def with_former_names(merged: MergedHost, rules: HostRules, inventory: Inventory
     return replace(merged, resource=replace(merged.resource, former_names=former_names))
 
 
-def merge_claimed_access(claimed: ClaimedHost, inventory: Inventory) -> Access:
+def merge_claimed_access(claimed: ClaimedHost, rules: HostRules, inventory: Inventory) -> Access:
     """Return the access that the claims on a host ask for together."""
-    history = _find_history(claimed, inventory) if len(claimed.claims) > 1 else None
-    return merge_access(claimed.claims, history or MemberHistory())
+    claims = make_role_slips(claimed, rules, inventory).correct_claims(claimed.claims)
+    history = _find_history(claimed, rules, inventory) if len(claims) > 1 else None
+    return merge_access(claims, history or MemberHistory())
 
 
 def merge_access(claims: Sequence[Claim], history: MemberHistory) -> Access:
@@ -80,16 +95,36 @@ def _with_old_name(claim: Claim, former: FormerName, old: set[str]) -> Claim:
     return replace(claim, options=replace(claim.options, access=replace(access, **lists)))
 
 
-def _find_history(claimed: ClaimedHost, inventory: Inventory) -> MemberHistory | None:
-    """Return the lists that a host has had; None if it is new, or if pic would take it over."""
+def _find_history(
+    claimed: ClaimedHost, rules: HostRules, inventory: Inventory
+) -> MemberHistory | None:
+    """Return the lists that a host has had; None if an unknown name makes the host wait."""
     live = claimed.live
     if live and live.offered:
         return None
-    namespace = live.namespace if live else claimed.claims[0].ingress.home
-    entry = inventory.find_registered_entry(claimed.host, namespace)
-    if entry is None:
-        return MemberHistory() if live else None
-    return make_history(entry)
+    # A host with an entry is not new, even if someone has deleted its resource.
+    if entry := _find_entry(claimed, inventory):
+        return make_history(entry)
+    if live or any(_has_known_name(claim, rules) for claim in claimed.claims):
+        return MemberHistory()
+    return None
+
+
+def _find_entry(claimed: ClaimedHost, inventory: Inventory) -> HostEntry | None:
+    namespace = claimed.live.namespace if claimed.live else claimed.claims[0].ingress.home
+    return inventory.find_registered_entry(claimed.host, namespace)
+
+
+def _has_known_name(claim: Claim, rules: HostRules) -> bool:
+    """Say whether a claim names a role or a user that the target has."""
+    # The parsed list lacks the role of administrators.
+    written_roles = claim.ingress.annotations.get(f"{PREFIX}{PASSING['roles']}")
+    access = claim.options.access
+    if access.roles is not None and ADMIN in lists.split_items(written_roles or ""):
+        return True
+    members = [Access(roles=(name,)) for name in access.roles or ()]
+    members += [Access(users=(name,)) for name in access.users or ()]
+    return any(rules.check_members(member, claim.host) is None for member in members)
 
 
 def make_history(entry: HostEntry) -> MemberHistory:

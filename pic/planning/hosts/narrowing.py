@@ -40,6 +40,7 @@ from pic.planning.hosts import (
     written_access,
 )
 from pic.planning.hosts.claims import Claim, ClaimedHost, Claims
+from pic.planning.hosts.role_slips import RoleSlips
 from pic.planning.hosts.rules import HostRules
 from pic.planning.hosts.written_access import WrittenAccess, list_named_methods
 from pic.planning.ownership.next_register import make_entry_from_live
@@ -276,6 +277,7 @@ class Narrower:
 
     def _merge_access(self, claims: Sequence[Claim], host: _Host) -> Access:
         """Return the access that claims ask for together, with None where pic cannot set it."""
+        claims = RoleSlips(self._rules.published, host.entry, host.live).correct_claims(claims)
         history = member_lists.make_history(host.entry)
         merged = member_lists.merge_access(claims, history)
         access = access_merge.without_unshared_credentials(merged)

@@ -95,6 +95,7 @@ class HostRules(ABC):
         tries_uncovered: Whether a new host is declared although it fails `check_domain_coverage`.
         absences: Collects the objects that manifest files lack, for the target and for planning.
         secrets: As in `Snapshot`.
+        published: As in `Snapshot`.
     """
 
     tries_uncovered: ClassVar[bool] = False
@@ -102,6 +103,7 @@ class HostRules(ABC):
     def __init__(self, snapshot: Snapshot) -> None:
         self.absences = Absences(snapshot.files)
         self.secrets = snapshot.secrets
+        self.published = snapshot.published
 
     # Tunnels
 

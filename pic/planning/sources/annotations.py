@@ -125,6 +125,7 @@ class IngressOptions:
         unreadable: The annotations for which `protection_unreadable` is true.
         has_rule_conflict: The rules refuse everyone only because those of a route and of its
             Gateway were merged.
+        role_lists: The lists of a route and of its Gateway, whose common roles are in `access`.
         unclear: The annotations about access that have no valid value, although the source has
             them, or a misspelt or misplaced key that stands for them.
         sso_by_mistake: `sso` is true only because of an unclear annotation that implies it.
@@ -150,6 +151,7 @@ class IngressOptions:
     protection_unreadable: bool = field(default=False, compare=False)
     unreadable: frozenset[str] = field(default=frozenset(), compare=False)
     has_rule_conflict: bool = field(default=False, compare=False)
+    role_lists: tuple[tuple[str, ...], ...] = field(default=(), compare=False)
     unclear: frozenset[str] = field(default=frozenset(), compare=False)
     sso_by_mistake: bool = field(default=False, compare=False)
     problems: tuple[Problem, ...] = field(default=(), compare=False)

@@ -48,7 +48,7 @@ def build_checked_report(
             row = row.with_problems(
                 *_check_tunnel_exists(host, snapshot), *_check_against_plan(host, row)
             )
-            row = row.with_problems(*_check_unknown_members(host))
+            row = row.with_problems(*_check_unknown_members(host), *_check_role_slips(host))
             by_key[row.key] = age.with_age(replace(row, owners=host.owners), host, snapshot.now)
     for row in uncontrolled.list_rows(context, reader) if by_plan else ():
         by_key[row.key] = by_key.get(row.key, row).with_problems(*row.problems)
@@ -126,6 +126,14 @@ def _check_unknown_members(host: HostUnderCheck) -> Iterator[HostProblem]:
     notices = host.select_notices(Reason.INVALID_ANNOTATION)
     for stop in dict.fromkeys(notice.stop for notice in notices if notice.host):
         yield replace(make_remark(stop.message), repeats=stop)
+
+
+def _check_role_slips(host: HostUnderCheck) -> Iterator[HostProblem]:
+    """Yield an error for each mistyped list of roles. It admits nobody new, so it is no risk."""
+    for stop in dict.fromkeys(notice.stop for notice in host.select_notices(Reason.MISTYPED_ROLES)):
+        yield HostProblem(
+            Link.RESOURCE, ReadyState.ERROR, stop.message, reason=stop.reason, repeats=stop
+        )
 
 
 def _check_tunnel_exists(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:

@@ -21,6 +21,7 @@ from pic.planning.hosts import (
     written_access,
 )
 from pic.planning.hosts.claims import Claim, ClaimedHost
+from pic.planning.hosts.role_slips import RoleSlips
 from pic.planning.ownership.inventory import Inventory, make_live_form
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
@@ -93,7 +94,7 @@ class WrittenAccessReader:
                 self._settings,
             )
             obstacles += (problem.stop for _, problem in flaws)
-            claims = checked.claims
+            claims = RoleSlips(snapshot.published, entry, live).correct_claims(checked.claims)
             access = self._merge_access(claims, entry)
         obstacles += self._find_unclear_protections(claims)
         unmet_keys = list(_find_unmet_keys(sources, claims, live))

@@ -62,16 +62,16 @@ def merge_route_options(
     )
     own = replace(own, access=replace(own.access, rules=_merge_inherited_rules(own, inherited)))
     has_valid_requirement = inherited.require_login and REQUIRE_LOGIN not in inherited.unclear
+    # `merge_access` takes claims, so each set of options is wrapped in a claim without a host.
+    sides = [Claim("", route, options) for options in (own, inherited)]
     # Take the stricter side of each protection. What is unreadable on either side stays so.
     stricter = replace(
         own,
         sso=access_merge.has_sso((own, inherited)),
         block_access=own.block_access or inherited.block_access,
         require_login=own.require_login or inherited.require_login,
-        # `merge_access` takes claims, so each set of options is wrapped in a claim without a host.
-        access=access_merge.merge_access(
-            [Claim("", route, options) for options in (own, inherited)]
-        ),
+        access=access_merge.merge_access(sides),
+        role_lists=tuple(access_merge.list_requested_values(sides, "roles")),
         unclear=own.unclear - {REQUIRE_LOGIN} if has_valid_requirement else own.unclear,
         unusable=own.unusable or inherited.unusable,
         credential_unreadable=own.credential_unreadable or inherited.credential_unreadable,

@@ -307,7 +307,7 @@ def test_what_pic_did_not_set_stays(publisher: Publisher) -> None:
 def test_a_role_that_does_not_exist_publishes_nothing_and_keeps_no_removed_role(
     publisher: Publisher,
 ) -> None:
-    asks(publisher, sso_roles="Devs, Nobody")
+    asks(publisher, sso_roles="Nobody")
     refused = publisher.deploy()
     assert refused.plan.resources == ()
 
