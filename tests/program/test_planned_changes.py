@@ -112,3 +112,14 @@ def test_a_text_of_a_user_is_no_command_for_a_runner(api, run):
     for text in (logged, error):
         assert "error]boo" in text
         assert "##[" not in text
+
+
+@pytest.mark.parametrize("preview", [False, True])
+def test_a_removal_names_the_refused_host_of_its_ingress(api, run, state_engine, preview):
+    sources = [ingress("web", "*.example.com"), ingress("shop", B)]
+    fill_cluster(api, sources, live_object(A))
+    state_engine.keys = [("prod", f"pic-{A}")]
+
+    [(_, plan)] = run(preview=preview).plans
+
+    assert re.search(rf"- {A} .*\*\.example\.com.*InvalidHost", plan)
