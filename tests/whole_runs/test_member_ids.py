@@ -266,8 +266,32 @@ def test_a_leftover_id_holds_no_rename(host):
     remove_ann(host)
     host.spec = make_rules_for(host, "b.example.com")
 
-    assert (host.deploy(sso_users=OTHER).code, HOST in host.lab.ids) == (0, False)
+    assert (host.deploy(sso_users=BOTH).code, HOST in host.lab.ids) == (0, False)
     assert list_stored_ids(host) == {BOB}
+
+
+@slow
+def test_a_renamed_host_keeps_a_user_with_a_new_address(host):
+    host.deploy(sso_users=OLD)
+    change_address(host)
+    host.spec = make_rules_for(host, "b.example.com")
+
+    for _ in range(2):
+        assert (host.deploy(sso_users=OLD).code, list_stored_ids(host)) == (0, {ANN})
+    assert HOST not in host.lab.ids
+
+
+@slow
+@pytest.mark.parametrize("way", ["own", "gateway"])
+def test_a_returning_host_keeps_a_user_with_a_new_address(host, way):
+    host.way = way
+    host.deploy(sso_users=OLD)
+    host.lab.delete("a")
+    host.lab.up()
+    change_address(host)
+
+    for _ in range(2):
+        assert (host.deploy(sso_users=OLD).code, host.admitted) == (0, {"ann"})
 
 
 def make_rules_for(host, name):

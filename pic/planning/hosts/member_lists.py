@@ -105,8 +105,12 @@ def _find_history(
     # A host with an entry is not new, even if someone has deleted its resource.
     if entry := _find_entry(claimed, inventory):
         return make_history(entry)
-    if live or any(_has_known_name(claim, rules) for claim in claimed.claims):
+    if live:
         return MemberHistory()
+    # A renamed or returning host has the annotation of its predecessor, with the same old names.
+    history = MemberHistory(former_names=inventory.collect_former_names(claimed.claims[0].ingress))
+    if any(_has_known_name(claim, rules, history) for claim in claimed.claims):
+        return history
     return None
 
 
@@ -115,12 +119,14 @@ def _find_entry(claimed: ClaimedHost, inventory: Inventory) -> HostEntry | None:
     return inventory.find_registered_entry(claimed.host, namespace)
 
 
-def _has_known_name(claim: Claim, rules: HostRules) -> bool:
+def _has_known_name(claim: Claim, rules: HostRules, history: MemberHistory) -> bool:
     """Say whether a claim names a role or a user that the target has."""
     # The parsed list lacks the role of administrators.
     written_roles = claim.ingress.annotations.get(f"{PREFIX}{PASSING['roles']}")
     access = claim.options.access
     if access.roles is not None and ADMIN in lists.split_items(written_roles or ""):
+        return True
+    if history.former_names and rules.resolve_members(access, history, claim.host).followed:
         return True
     members = [Access(roles=(name,)) for name in access.roles or ()]
     members += [Access(users=(name,)) for name in access.users or ()]
