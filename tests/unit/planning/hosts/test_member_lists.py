@@ -121,10 +121,11 @@ def test_a_renamed_role_is_no_edit_of_a_kept_hosts_backends(lab):
     assert (lab.pic("status").code, list_members(lab)) == (0, {DEVS, OPS, ANN, BOB})
 
 
-def test_a_new_host_with_that_name_is_refused(lab):
+def test_a_new_host_does_not_get_the_role_that_had_that_name(lab):
     rename_role(lab)
     lab.expose("b", sso_roles="Devs, Ops")
 
     lab.up()
 
-    assert host("b") not in lab.ids
+    [live] = dashboard.lives(lab.server.store, "b")
+    assert (live.door.sso, live.door.roles) == (True, {DEVS})
