@@ -155,3 +155,15 @@ def test_an_allow_from_the_dashboard_that_skips_the_login_goes(host, allow):
     edit_rules(host, ROLE | {"rules": HOOK}, (HOOK, "deny country AQ", allow))
 
     assert (host.lab.up().code, host.admitted, len(host.door.rules)) == (8, {"ops"}, 2)
+
+
+def test_a_hold_says_if_the_remaining_denials_admit_nobody_and_its_advice_works(host):
+    edit_rules(host, ROLE | {"rules": NO_ADMIN}, (NO_ADMIN, OFFICE, *DENIALS))
+    for _ in range(2):
+        [held] = host.lab.up().report["held"]
+        assert (host.admitted, "refuse every visitor" in held["reason"]) == (set(), True)
+
+    host.edit_in_dashboard("rules", (NO_ADMIN, *ONLY_NL))
+
+    [held] = host.lab.up().report["held"]
+    assert (len(host.door.rules), "refuse every visitor" in held["reason"]) == (4, False)

@@ -7,13 +7,13 @@ lock out visitors whom both lists admit.
 
 from dataclasses import replace
 
-from pic.model.access_control.policy import Part
+from pic.model.access_control.policy import Part, refuses_everyone
 from pic.model.access_control.rule_lists import Rules
 from pic.model.plan import LiveResource, Resource
 from pic.planning.desired import Desired
 from pic.planning.guard.holds import Hold, PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
-from pic.planning.guard.subjects import HostSubject
+from pic.planning.guard.subjects import GuardedChange, HostSubject
 from pic.planning.hosts import effective_access
 
 
@@ -42,6 +42,23 @@ def review_narrowed_hosts(builder: PlanBuilder, hosts: HostSubjects) -> None:
         elif effective_access.widens_rules(declared, own_rules, declared.rules):
             del builder.displaced_rules[name]
             _declare_rules(builder, name, effective_access.with_denials(own_rules, declared.rules))
+
+
+def with_outage_note(held: GuardedChange, builder: PlanBuilder) -> GuardedChange:
+    """Return a held change. It says if the dashboard's denials leave no way in meanwhile."""
+    declared = builder.resources.get(held.subject.id)
+    if declared is None or Part.RULES not in held.parts:
+        return held
+    rules = declared.spec.policy.rules
+    own_rules = tuple(rule for rule in rules if rule not in declared.unmanaged.rules)
+    if not refuses_everyone(rules) or refuses_everyone(own_rules):
+        return held
+    note = (
+        "The deny rules from Pangolin's dashboard refuse every visitor, since pic keeps no allow"
+        " rule that skips a login or admits someone new. Delete them there, or put a pass rule"
+        " before them"
+    )
+    return replace(held, reason=f"{held.reason}. {note}", meanwhile="gets rules that admit nobody")
 
 
 def _keeps_live_rules(

@@ -498,6 +498,9 @@ class _Guard:
         digests = self._digests.with_next_register(register, decision.approved_ids)
         held_changes = [_with_notes(change, builder) for change in decision.held]
         held_changes = [self._with_list_note(change, builder) for change in held_changes]
+        held_changes = [
+            dashboard_rules.with_outage_note(change, builder) for change in held_changes
+        ]
         if any(change.closes for change in held_changes):
             from pic.planning.guard.rename_advice import advise_renames  # noqa: PLC0415 - keeps the watcher small
 

@@ -57,7 +57,10 @@ class RoleSlips:
         """Yield a warning with the likely list for each list of a claim that has a slip."""
         for names in _get_role_lists(claim):
             if slips := self._find_slips(names):
-                yield Problem(Reason.MISTYPED_ROLES, _describe_slips(names, slips), claim.host)
+                message = f"{_describe_slips(names, slips)}. pic adds no role by a guess"
+                if self._live:
+                    message += ", but keeps those of them that the host has"
+                yield Problem(Reason.MISTYPED_ROLES, message, claim.host)
 
     def _correct_claim(self, claim: Claim) -> Claim:
         written = _get_role_lists(claim)
@@ -151,6 +154,5 @@ def _describe_slips(names: Sequence[str], slips: Mapping[str, Reading]) -> str:
     items = (f'"{role}"' if "," in role else role for role in dict.fromkeys(likely))
     return (
         f"sso-roles names {min(slips)!r}, but Pangolin has no such role. You probably mean the list"
-        f" {', '.join(items)!r}. pic keeps those of them that the host has, but adds no role by a"
-        " guess"
+        f" {', '.join(items)!r}"
     )
