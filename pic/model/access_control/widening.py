@@ -257,14 +257,12 @@ def _list_admitted_by_both(
 
     For the whitelists `*@example.com` and `ann@example.com`, that is `ann@example.com`.
     """
-    old = _list_admitted(before, part)
-    new = _list_admitted(wanted, part)
-    return tuple(
-        sorted(
-            {
-                member
-                for member in (*old, *new)
-                if is_admitted(member, old) and is_admitted(member, new)
-            }
-        )
-    )
+    return list_common_members([_list_admitted(before, part), _list_admitted(wanted, part)])
+
+
+def list_common_members(lists: Collection[Collection[str]]) -> tuple[str, ...]:
+    """Return the entries of some lists that each of them admits, sorted."""
+    members = {member for listed in lists for member in listed}
+    for listed in lists:
+        members = {member for member in members if is_admitted(member, listed)}
+    return tuple(sorted(members))

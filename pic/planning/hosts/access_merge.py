@@ -18,6 +18,7 @@ from pic.model.access_control.policy import (
     make_declared_policy,
     refuses_everyone,
 )
+from pic.model.access_control.widening import list_common_members
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.host_kinds import HostKind
 from pic.model.pass_through import OPTIONS, Option, OptionValues, Value
@@ -63,6 +64,11 @@ def merge_access(claims: Sequence[Claim]) -> Access:
         basic_auth=_find_common_stamp(list_requested_values(claims, "basic_auth")),
         private=_find_first_value(requested.private for requested in access),
     )
+
+
+def list_common_emails(claims: Sequence[Claim]) -> tuple[str, ...]:
+    """Return the addresses that all claims admit, whether by name or by their domain."""
+    return list_common_members(list_requested_values(claims, "emails"))
 
 
 def merge_policy(claims: Sequence[Claim]) -> AccessPolicy:

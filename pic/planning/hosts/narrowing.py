@@ -253,6 +253,8 @@ class Narrower:
         own_parts = self._list_own_parts(policy, host)
         for part in MEMBERS if method is Part.SSO else (method,):
             value = getattr(usable, part)
+            if value is not None and part is Part.EMAILS:
+                value = access_merge.list_common_emails(claims)
             if value is None and part in SECRETS:
                 value = _find_new_version(getattr(policy, part), part, claims)
             if value is not None and (value != getattr(policy, part) or part in own_parts):
