@@ -32,7 +32,7 @@ class Offer(NamedTuple):
         asks: What was asked for at the host; for the common host, by which namespaces.
         routes: What the proxies served at the host.
         reach: The paths that its sources would publish, each with its backend.
-        kept: The routes that its sources would give it, by which a take-over keeps paths.
+        kept: The routes that its sources may give it, by which a take-over keeps paths.
         is_public: Whether strangers got in, or a source would let them.
         is_informed: Whether the report has seen the register. If not, a run may refuse the digest.
     """
@@ -45,7 +45,7 @@ class Offer(NamedTuple):
     asks: list
     routes: set
     reach: frozenset = frozenset()
-    kept: dropped_paths.Routes = dropped_paths.Routes()
+    kept: tuple = ()
     is_public: bool = False
     is_informed: bool = True
 
@@ -71,7 +71,7 @@ class Approvals:
             if case := self._referee.cases.get(host):
                 world = case.record.owner, case.asks, serving.anywhere(self._tenants, host)
                 asked = reach.behind_proxies(self._tenants, case, reach.asked(self._tenants, case))
-                kept = dropped_paths.asked(self._tenants, case)
+                kept = dropped_paths.list_possible(self._tenants, case)
                 world += asked, kept, self._is_public(case), is_informed
                 offers.append(Offer(digest, choices, host, verdict, *world))
             elif host == COMMON_HOST:
@@ -123,10 +123,11 @@ def _shown(document):
     of_all = _DIGEST.search(document.get("heldCommand") or "")
     for held in document.get("held", ()):
         host = short_name(held["host"])
-        yield from ((it, (host, "all", "held"), host, "moved") for it in _moves(held, document))
+        choices = host, "all", "held", "each held"
+        yield from ((digest, choices, host, "moved") for digest in _moves(held, document))
         for verdict in _verdicts(held):
             if "digest" in held:
-                yield held["digest"], (host, "all", held["verdict"]), host, verdict
+                yield held["digest"], (host, "all", "each held", held["verdict"]), host, verdict
             if of_all:
                 yield of_all[1], ("held",), host, verdict
     for notice in document.get("notices", ()):

@@ -4,6 +4,7 @@ A path is dropped if the new routes have no such path, and its requests do not s
 backend through another one. Behind a proxy, the routes are those of the proxy.
 """
 
+from collections import defaultdict
 from typing import NamedTuple
 
 from tests.histories import reach, routers, serving
@@ -54,8 +55,25 @@ def stored(tenants, case, targets, aliases):
 
 def asked(tenants, case):
     """Return the routes that a host has once a stack has deployed its present sources."""
+    return _join_sources(tenants, case, reach.asked_by_path(tenants, case))
+
+
+def list_possible(tenants, case):
+    """Return the routes of each group of sources that may get a host.
+
+    Sources are rivals if they are in two namespaces, or lead to the host in different ways.
+    """
+    groups = defaultdict(list)
+    for ingress in tenants.asking(case.host):
+        namespace = ingress.partition("/")[0]
+        if any(ask.namespace == namespace for ask in case.asks):
+            groups[namespace, tenants.ways[ingress]].append(reach.find_asked(tenants, ingress))
+    return tuple(_join_sources(tenants, case, group) for group in groups.values())
+
+
+def _join_sources(tenants, case, asked_by_path):
     found = {}
-    for path, got in reach.asked_by_path(tenants, case):
+    for path, got in asked_by_path:
         found.setdefault(("prefix", path), set()).update(got)
     return _routes(tenants, case, found)
 

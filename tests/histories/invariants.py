@@ -10,8 +10,8 @@
 3. No host, port or DNS record leads to another namespace's backend, uses its Secret or is closed
    by it, unless an approval or a setting allows the move, or the reservation has ended.
 4. Reports are true, and explain what `advice` lists.
-5. When the faults stop, two runs end with 0, 3 or 8, and the second changes nothing. Neither does
-   the repetition of any undisturbed run.
+5. When the faults stop, two runs end with 0, 3 or 8, and the second changes nothing that the
+   first has not announced. `repetitions` checks the runs after any undisturbed one.
 6. pic deletes nothing that a user has made by hand, unless `pic:takeOver` names it, and leaves a
    register alone that it cannot read.
 7. What needs an approval waits until it has one, and a digest works once. A list of rules is never

@@ -404,7 +404,7 @@ class Up(Step):
     Attributes:
         acknowledge: Which digests of a report to pass: those of a host, that of the `refusal`, the
             one for everything that is `held`, the one for all `warnings` of one cause, those of
-            a verdict such as `moved`, or `all` single ones.
+            a verdict such as `moved`, that of `each held` change, or `all` single ones.
         age: 0 takes them from a new `pic diff`. 1 takes them from the last report that had any,
             2 from the one before, and so on.
         again: Whether to pass every digest once more that an earlier deployment got.

@@ -58,7 +58,7 @@ class TakeOvers:
         for offer in offers:
             if offer.verdict == "weakened":
                 self._approved[offer.host] |= offer.reach
-                self._approved_routes[offer.host].append(offer.kept)
+                self._approved_routes[offer.host].extend(offer.kept)
 
     def _look(self, host, live):
         server, settings = self._server, self._referee.cases[host].settings

@@ -9,13 +9,12 @@ from functools import cache, partial
 
 from dev.pangolin_api import V1_19
 from dev.pangolin_api.store import ACTIONS
-from tests.histories import dashboard, steps
+from tests.histories import dashboard, repetitions, steps
 from tests.histories.advice import Advice
 from tests.histories.agreement import Agreement
 from tests.histories.approvals import Approvals
 from tests.histories.asks import Tenants
 from tests.histories.blocks import Blocks
-from tests.histories.exceptions import Excuse
 from tests.histories.external_names import ExternalNames
 from tests.histories.false_alarms import FalseAlarms
 from tests.histories.intruders import Intruders
@@ -75,8 +74,9 @@ class World:
 
     Args:
         site: Where it runs.
-        repeats: Whether each undisturbed `Up` is run again, and must then change nothing.
-            With it, `pic status` also runs after each step that leaves an intruder in a host.
+        repeats: Whether each undisturbed `Up` is run again, as `repetitions` describes.
+            With it, `pic status` also runs after each step that leaves an intruder in a host,
+            and `Settle` ends with the approval of all that is still held.
 
     Attributes:
         history: Its steps.
@@ -105,6 +105,8 @@ class World:
         self._advice = Advice(self.referee)
         self._agreement = Agreement(self.referee)
         self._repeats, self._is_undisturbed = repeats, False
+        # The digests that the last deployment has got from reports that had seen the register.
+        self._given = set()
         self._approvals, self._operator = Approvals(self.referee, self.tenants), None
         self._registers = Registers(site, self.tenants, self.referee, self._approvals)
         self.history, self.counts, self.trace = [], Counter(), []
@@ -423,30 +425,32 @@ class World:
         return document, unchanged
 
     def _up_and_again(self, step):
-        """Deploy, and check that a second run without digests would have nothing to add."""
+        """Deploy, and then repeat an undisturbed run without digests until it has settled."""
         first = self._up(step)
         if not (first and self._repeats and self._is_undisturbed):
             return
         self.counts["repeated runs"] += 1
-        writes, before = len(self.server.writes), self.referee.sights
-        second = self._up(steps.Up(step.stack, take_over=step.take_over))
-        changed = [it for it in HOSTS if self.referee.sights[it] != before[it]]
-        if sent := self.server.writes[writes:] or changed:
-            self.referee.report(5, "", [("a repeated run still writes", ", ".join(sent))])
-        elif self._list_other_holds(first, second):
-            detail = f"{_held_digests(first)} becomes {_held_digests(second)}"
-            self.referee.report(7, "", [("a repeated run holds something else", detail)])
+        report, again = self.referee.report, steps.Up(step.stack, take_over=step.take_over)
+        # A digest that pic shows both just before a run and after the next one has settled.
+        fresh = set() if step.age or step.again else self._given
+        passes, second = self.site.passes, self._observe_run(again)
+        report(5, "", repetitions.check_second_run(first, second))
+        report(7, "", repetitions.check_approval(second.result, first, fresh))
+        is_idle = self.site.passes == passes and not second.writes
+        # After such a run, a third one would have the same input.
+        if is_idle and repetitions.list_holds(first) == repetitions.list_holds(second.result):
+            return
+        self.counts["third runs"] += 1
+        third = self._observe_run(again)
+        if third.writes:
+            report(5, "", [("a third run still writes", ", ".join(third.writes))])
+        report(7, "", repetitions.check_same_holds(second.result, third.result))
 
-    def _list_other_holds(self, first, second):
-        """Return the hosts and records for which a repeated run shows other digests."""
-        names = {name for name, _, _ in {*_held_digests(first)} ^ {*_held_digests(second)}}
-        for host in HOSTS if self._registers.is_hidden else ():
-            # Without the register, pic cannot record that a block is only temporary.
-            is_blocked = any(live.door.blocked for live in self.referee.sights[host].lives)
-            if is_blocked and full_name(host) in names:
-                self.referee.records[host].excuse(Excuse.MEMORY_LOST)
-                names.remove(full_name(host))
-        return names
+    def _observe_run(self, step):
+        known, before = len(self.server.writes), self.referee.sights
+        result, after = self._up(step), self.referee.sights
+        changed = [host for host in HOSTS if after[host] != before[host]]
+        return repetitions.Run(result, before, after, self.server.writes[known:] or changed)
 
     def _up(self, step):
         if step.stack not in self._namespaces:
@@ -459,6 +463,7 @@ class World:
             _, unchanged = self._review(step.stack, settings)
         offers = self._approvals.chosen(step.stack, step.acknowledge, step.age)
         offers += self._approvals.given[step.stack] if step.again else []
+        self._given = {offer.digest for offer in offers if offer.is_informed}
         if offers:
             self.counts["acknowledged changes"] += 1
             settings["acknowledge"] = _digests(offers)
@@ -558,11 +563,19 @@ class World:
             self._hide_register(steps.HideRegister(is_hidden=False))
         for stack in self._namespaces:
             first = self._up(steps.Up(stack))
-            writes, before = len(self.server.writes), self.referee.sights
-            second = self._up(steps.Up(stack))
-            changed = [it for it in HOSTS if self.referee.sights[it] != before[it]]
-            sent = self.server.writes[writes:] or changed
-            self.referee.report(5, "", self._unsettled(stack, first, second, sent))
+            if first.code in ENDS_WELL and repetitions.list_postponed(first):
+                first = self._up(steps.Up(stack))
+            second = self._observe_run(steps.Up(stack))
+            self.referee.report(5, "", self._unsettled(stack, first, second.result, second.writes))
+            if self._repeats and second.result.code == 8:
+                self._approve_settled(stack, second.result)
+
+    def _approve_settled(self, stack, settled):
+        """Deploy with the digests that a settled run has printed, and check that they work."""
+        self.counts["approvals of a settled run"] += 1
+        self._approvals.read(stack, settled.report)
+        result = self._up(steps.Up(stack, acknowledge="each held", age=1))
+        self.referee.report(7, "", repetitions.check_approval(settled, result, self._given))
 
     def _unsettled(self, stack, first, second, sent):
         """Check the fifth invariant."""
@@ -590,10 +603,6 @@ def _changes(document):
         yield from document.get(kind, ())
         for record in document.get("records", {}).get(kind, ()):
             yield record | {"host": f"{record['host']}/A"}
-
-
-def _held_digests(result):
-    return sorted((it["host"], it["verdict"], it["digest"]) for it in result.report.get("held", ()))
 
 
 def _digests(offers):
