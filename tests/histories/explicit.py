@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from tests.histories import strange_keys
 from tests.histories.asks import SECRET_REFS, Ask
-from tests.histories.doors import OPEN, STRANGERS, Door, admitted, find_decided
+from tests.histories.doors import LOCKS, OPEN, STRANGERS, Door, admitted, find_decided
 
 # The part of a door that each annotation for a login sets.
 _LOGINS = {"sso-roles": "roles", "sso-users": "users", "whitelist-emails": "whitelist"}
@@ -55,8 +55,12 @@ def find_doubt(before, after, old, new):
     """Name what leaves in doubt whether the change of a door is meant; empty if nothing does."""
     if _skips_login_by_origin(before, after):
         return "an allow rule for an origin"
-    if not loses_login(before, after):
-        return ""
+    if _list_shadowed(after.rules) & set(before.rules) - _list_shadowed(before.rules):
+        return "a rule that loses its effect"
+    return _find_doubt_of_lost_login(old, new) if loses_login(before, after) else ""
+
+
+def _find_doubt_of_lost_login(old, new):
     for name, source in new.items():
         # The filter of a route is no annotation.
         has_filter = source.ask.loses_filter and not source.ask.gateway
@@ -85,6 +89,23 @@ def _skips_login_by_origin(before, after):
         for (action, match, value), visits in find_decided(after.rules)
         if (action, match, value) not in old_rules
     )
+
+
+def _list_shadowed(rules):
+    """Return each `deny` and `pass` for which the first rule that covers it is an `allow`."""
+    shadowed = set()
+    for rule in rules:
+        first = next(other for other in rules if _covers(other, rule))
+        if first[0] == "ACCEPT" and rule[0] != "ACCEPT":
+            shadowed.add(rule)
+    return shadowed
+
+
+def _covers(outer, inner):
+    (_, match, value), (_, inner_match, inner_value) = outer, inner
+    if match == inner_match == "PATH" and value.endswith("/*"):
+        return inner_value.startswith(value.removesuffix("*"))
+    return (match, value) in (("PATH", "/*"), (inner_match, inner_value))
 
 
 def _is_open_list(rules):
@@ -156,7 +177,9 @@ def _has_held_widening(record, door, allowed, old, new):
     first, *others = new.values()
     if others or first.ask.is_flawed or first.inherited != OPEN or record.edited:
         return False
-    missing = {part: getattr(first.ask.door, part) for part in record.written}
+    # A lock follows its Secret without an approval.
+    locks = {lock for lock in LOCKS if getattr(allowed, lock) and getattr(first.ask.door, lock)}
+    missing = {part: getattr(first.ask.door, part) for part in record.written - locks}
     return bool(admitted(allowed.but(**missing)) - admitted(allowed) - admitted(door))
 
 
