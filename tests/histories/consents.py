@@ -25,6 +25,12 @@ class Consents:
         self._lasting, self._scope = defaultdict(set), {}
         # By host: those of `_public` that were approved since pic last lost its memory.
         self._remembered = defaultdict(set)
+        referee.followers.append(self._follow_rename)
+
+    def _follow_rename(self, old, new):
+        """Let the approvals of a host go with its resource to a new name."""
+        self._shown[new] |= self._shown[old]
+        self._public[new] |= self._public[old]
 
     def approve(self, offer):
         self._shown[offer.host] |= offer.routes

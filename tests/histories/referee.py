@@ -32,6 +32,8 @@ class Referee:
         met: How often a history has reached each of the rare cases that are judged.
         forbidden: The action that the key lacks.
         elsewhere: Returns the resources of a host that Pangolin does not have, by that host.
+        has_register: Whether the present deployment finds its register in the cluster.
+        followers: Each is called with the old and the new host when a resource changes its host.
     """
 
     def __init__(self, server, tenants):
@@ -45,6 +47,7 @@ class Referee:
         self.hand_made = HandMade(tenants, self)
         self.edits, self.renamed = Edits(tenants, self), DashboardRenames(server, tenants, self)
         self.elsewhere, self.holds = {}, Holds(tenants, self.hand_made.closed)
+        self.has_register, self.followers = True, []
         # The hosts that their owner, an administrator or pic has had a reason to close.
         self._closable = set()
         # By stack and host: what was asked for and what was live when a run left a held host down.
@@ -86,6 +89,8 @@ class Referee:
     def hand_over(self, old, new):
         """Note that the resource of one host has become that of another."""
         self.hand_made.hand_over(old, new)
+        for follow in self.followers:
+            follow(old, new)
         self.holds.edited(new)
         self.edits.forget(new)
         self._closable.add(new)
@@ -319,9 +324,9 @@ class Referee:
     def _check_refused(self, result, before):
         luck = self._server.luck
         is_hindered = luck.struck or bool(self.forbidden)
-        if result.would_remove_all and not (
-            is_hindered or luck.unread or self.holds.has_common_host
-        ):
+        # Only the register shows that a source was in this cluster. The state fits any cluster.
+        knows_sources = self.has_register and not (is_hindered or luck.unread)
+        if result.would_remove_all and knows_sources and not self.holds.has_common_host:
             self.report(
                 5, "", last_source.check_refusal(self._tenants, self.cases.values(), before)
             )

@@ -85,6 +85,7 @@ class Registers:
         self._approvals.lost(stack)
 
     def deploying(self, stack):
+        self._referee.has_register = self.is_seen(stack)
         if self.is_hidden:
             self._rely_on_state(stack)
 

@@ -10,7 +10,7 @@ That includes kept hosts, every hold, and a run that is refused for removing eve
 from collections import defaultdict
 from dataclasses import dataclass, field
 
-from tests.histories import narrowing
+from tests.histories import narrowing, serving
 from tests.histories.doors import HAND, LOCKS, OPEN, STRANGERS, admitted, in_words
 from tests.histories.exceptions import Excuse
 from tests.histories.narrowing import LISTS, list_methods, list_parts
@@ -45,12 +45,15 @@ class Revocations:
     def __init__(self, tenants, referee):
         self._tenants, self._referee = tenants, referee
         self._authors, self._before, self._edited = defaultdict(Authors), {}, {}
+        # By host: whether an approval or a setting lets this run open it to strangers.
+        self._may_open = {}
 
     def deploying(self, _offers):
         self._before = self._referee.sights
         for host in WORDS:
             record, authors = self._referee.records[host], self._authors[host]
             self._edited[host] = set(record.edited), record.named & record.edited.keys()
+            self._may_open[host] = any(admitted(door) & STRANGERS for door in record.granted)
             if record.lost or record.is_moving or not self._before[host].lives:
                 authors.sure, authors.is_complete = {}, False
 
@@ -154,6 +157,8 @@ class Revocations:
         if admitted(live.door):
             referee.report(2, case.host, self._check_login(case, old, live, statements, edited))
             referee.report(2, case.host, _check_rules(old.door, live.door, statements))
+        elif self._is_blocked_for_list(case, live):
+            referee.met["a proxy's list blocks a host that has given up its login"] += 1
         elif not (edited or self._may_block(case, old, statements)):
             referee.report(2, case.host, [("a host with a login goes offline", f"{live.door}")])
         referee.report(9, case.host, self._check_backends(case, old, live))
@@ -187,6 +192,12 @@ class Revocations:
             return set()
         parts = set().union(*authors.sure.values())
         return parts.difference(*(authors.possible.get(author, ()) for author in present))
+
+    def _is_blocked_for_list(self, case, live):
+        """Say whether a login has rightly gone, so that strangers would pass a proxy's list."""
+        if live.door.has_login or not self._may_open[case.host]:
+            return False
+        return any(route.filter == "list" for route in serving.anywhere(self._tenants, case.host))
 
     def _may_block(self, case, old, statements):
         if not old.door.has_login or admitted(old.door) & STRANGERS or old.headers:
