@@ -23,6 +23,7 @@ jobs:
           - chaos CHAOS_TARGET=pangolin-api
           - kills
           - sequences
+          - histories
           - histories-engine
           - fuzz
           - test-all

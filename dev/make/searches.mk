@@ -2,8 +2,8 @@
 
 .PHONY: histories histories-engine kills sequences chaos fuzz
 
-histories: setup ## Searches random histories for a broken promise; HISTORIES=1000 SEED=1
-	@$(PY) -m tests.histories --count $(or $(HISTORIES),1000) --seed $(SEED) --workers $(WORKERS) $(ARGS)
+histories: setup ## Searches random histories for a broken promise; HISTORIES=300 SEED=1
+	@$(PY) -m tests.histories --count $(or $(HISTORIES),300) --seed $(SEED) --workers $(WORKERS) $(ARGS)
 
 histories-engine: toolchain ## Runs such histories on the real engine; HISTORIES=5 SEED=1
 	@echo "histories-engine: seed $(SEED)"

@@ -4,12 +4,11 @@
 """
 
 import os
-from random import Random
 
 import pytest
 
 from tests.engine.history_sites import WAYS, open_site
-from tests.histories import choosing, replaying
+from tests.histories import engine_histories, replaying
 from tests.histories.steps import (
     NAMESPACES,
     Apply,
@@ -26,21 +25,22 @@ from tests.support.weekly import weekly
 
 LONG = int(os.environ.get("PIC_HISTORIES", "0"))
 FIRST = int(os.environ.get("PIC_SEED", "1"))
-STEPS = 20 if LONG else 8
-# These sites have no clock to advance, one account, and only Ingresses and the Integration API.
-IN_PROCESS = ("pause", "hide_register", "approve", "route", "proxy", "share", "dns", "operator")
+STEPS = engine_histories.STEPS if LONG else 8
 
 
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + (LONG or 1)))
 @pytest.mark.parametrize("way", [it if it == "pic up" else weekly(it) for it in WAYS])
 def test_a_history_breaks_no_invariant(plane, tools, way, seed):
-    random = Random(f"{way} {seed}")  # noqa: S311 - it chooses steps
-    history = choosing.history(random, STEPS, without=IN_PROCESS)
+    assert way in engine_histories.WAYS
+    history = engine_histories.make_history(way, seed, STEPS)
     with open_site(way, plane, tools) as site:
         # These sites set `pic:namespaces`, so each host behind a proxy needs an approval.
         world = replaying.play(World(site, namespaces=NAMESPACES), history)
     assert not world.violations, replaying.account(world)
-    assert any(it.stack for it in world.referee.records.values()), replaying.account(world)
+    # A broken site deploys nothing. Neither does a history whose hosts are all rightly refused.
+    if not engine_histories.has_deployed(world):
+        simulated = engine_histories.simulate(history)
+        assert not engine_histories.has_deployed(simulated), replaying.account(world)
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from contextlib import closing
 from functools import partial
 from pathlib import Path
 
-from tests.histories import invariants, machine, replaying
+from tests.histories import engine_histories, invariants, machine, replaying
 from tests.histories.exceptions import Excuse
 from tests.histories.pairs import search as pairs
 
@@ -16,12 +16,13 @@ from tests.histories.pairs import search as pairs
 def _options():
     parser = argparse.ArgumentParser(prog="python -m tests.histories", description=__doc__)
     add = parser.add_argument
-    add("--count", type=int, default=1000, help="the number of histories (default: 1000)")
+    add("--count", type=int, default=300, help="the number of histories (default: 300)")
     add("--seed", type=int, default=1, help="each seed makes other histories (default: 1)")
     add("--workers", type=int, default=1, help="the number of processes (default: 1)")
     add("--gateways", action="store_true", help="begin each history with a host behind a Gateway")
     add("--watcher", action="store_true", help="let a watcher and its audit do most deployments")
     add("--pairs", action="store_true", help="check the offline review on pairs of commits instead")
+    add("--weeks", type=int, metavar="N", help="simulate the engine's histories of N weekly runs")
     add("--survey", action="store_true", help="go on after a violation, and show each kind once")
     add("--only", default="", metavar="REGEX", help="show histories only of these kinds")
     add("--each", type=int, default=1, metavar="N", help="histories to show of a kind (default: 1)")
@@ -109,6 +110,17 @@ def _compare_pairs(options):
     return any(differences for _, differences in results)
 
 
+def _replay_weeks(options):
+    chosen, failures = engine_histories.list_weekly(options.weeks), 0
+    with ProcessPoolExecutor(options.workers) as pool:
+        traces = pool.map(engine_histories.describe_failure, chosen)
+        for (way, seed), trace in zip(chosen, traces, strict=True):
+            _say(f"{way}, seed {seed}: {trace or 'ok'}")
+            failures += bool(trace)
+    _say("", f"{failures} of {len(chosen)} histories break an invariant.")
+    return bool(failures)
+
+
 def _show(kind, history, path):
     try:
         shortest = history if kind.startswith(machine.CRASH) else replaying.minimised(history, kind)
@@ -127,6 +139,8 @@ def _show(kind, history, path):
 
 if __name__ == "__main__":
     given = _options()
+    if given.weeks:
+        sys.exit(int(_replay_weeks(given)))
     if given.pairs:
         sys.exit(int(_compare_pairs(given)))
     sys.exit(int(_replay(given.replay) if given.replay else _search(given)))

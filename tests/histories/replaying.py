@@ -11,9 +11,9 @@ from tests.histories.world import World
 
 
 @contextmanager
-def new_world(*, repeats=False):
+def new_world(*, repeats=False, namespaces=()):
     with tempfile.TemporaryDirectory(prefix="pic-history-") as folder:
-        yield World(Site(Path(folder)), repeats=repeats)
+        yield World(Site(Path(folder)), repeats=repeats, namespaces=namespaces)
 
 
 def play(world, history, until=""):
