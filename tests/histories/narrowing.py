@@ -48,7 +48,12 @@ def find_revoked(door, statements, *, removable, by_hand):
 def _find_revoked_methods(methods, speakers, removable):
     # A source that has only invalid annotations takes no method from another.
     valid = [speaker for speaker in speakers if speaker.values] or speakers
-    if methods.intersection(*(speaker.methods for speaker in speakers)):
+    shared = methods.intersection(*(speaker.methods for speaker in speakers))
+    whitelists = [each.values["whitelist"] for each in speakers if "whitelist" in each.values]
+    # Only the entries that all sources list apply. Without one, the host keeps its other logins.
+    if whitelists and not frozenset.intersection(*whitelists):
+        shared.discard("whitelist")
+    if shared:
         for method in sorted(methods & removable & METHODS):
             if any(_is_absent(method, [speaker]) for speaker in valid):
                 yield method, getattr(OPEN, method)

@@ -63,6 +63,11 @@ RIGHT = {
         MoveRegister(),
         Delete("red/a"),
     ],
+    "whitelists without a common entry leave the other logins": [
+        Apply("red/a", LOCKED | {"whitelist-emails": "eve@example.org"}),
+        Up(),
+        Apply("red/a2", {"whitelist-emails": "joe@example.org"}),
+    ],
     "a deny would lose its effect": [
         EXPLICIT,
         Apply("red/a", SSO | {"rules": "- deny path /admin/*"}),
