@@ -27,7 +27,9 @@ class FalseAlarms:
 
     def __init__(self, tenants, referee, revocations):
         self._tenants, self._referee, self._revocations = tenants, referee, revocations
-        self._confirmed, self._filtered, self._step = set(), set(), None
+        # By host: the parts that pic has deployed from its sources.
+        self._confirmed = {}
+        self._filtered, self._step = set(), None
 
     def note_step(self, step):
         self._step = step
@@ -43,7 +45,7 @@ class FalseAlarms:
             case = self._referee.cases[host]
             live = case.live(self._referee.sights[host])
             if is_done and live and not (case.may_be_kept(live) or full_name(host) in result.held):
-                self._confirmed.add(host)
+                self._confirmed[host] = set().union(*(ask.named for ask in case.own(live)))
 
     def is_due(self):
         """Say whether a search should run `pic status` after the last step."""
@@ -86,6 +88,9 @@ class FalseAlarms:
         asks = case.own(live)
         if not asks or any(ask.is_unclear or ask.is_unmet for ask in asks):
             return True
+        # A block is still due while its end is held, also if the dashboard has lifted it.
+        if verdicts and case.record.edited.get("blocked") is False:
+            return True
         has_neighbour = any(host == case.host for _, host in self._tenants.beside)
         if any(ask.is_proxied for ask in asks) and has_neighbour:
             return True
@@ -93,15 +98,14 @@ class FalseAlarms:
             return False
         if case.host in self._filtered or self._has_filter(case.host):
             return True
-        if any(ask.door.has_login for ask in asks):
-            return False
         # A kept host has to meet the login that pic has deployed.
-        return verdicts or case.settings.get("defaultLogin") or case.may_be_kept(live)
+        needs_login = verdicts or case.settings.get("defaultLogin") or case.may_be_kept(live)
+        return needs_login and not any(ask.door.has_login for ask in asks)
 
     def _matches(self, case, statement, door):
         if statement.invalid or statement.doubted:
             return False
-        if statement.parts & LOCKS.keys() and case.host not in self._confirmed:
+        if not statement.parts & LOCKS.keys() <= self._confirmed.get(case.host, set()):
             return False
         # A user who has left stays on the resource, and does not get in.
         door = door.but(users=door.users.intersection(self._tenants.users.values()))

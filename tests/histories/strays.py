@@ -140,7 +140,10 @@ class Strays:
     def _leads_to(self, ask, live):
         """Say whether the backends of a host are in the namespace of a source, or are its proxy."""
         gateways = serving.gateways_at(live.targets)
-        return not gateways or (gateways == {ask.gateway} and self._tenants.target == "gateway")
+        if not gateways:
+            # The way to a Gateway in the platform's namespace is a move for any host.
+            return ask.gateway in ("", ask.namespace)
+        return gateways == {ask.gateway} and self._tenants.target == "gateway"
 
 
 def _is_behind_proxy(host, live):
