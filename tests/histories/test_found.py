@@ -1321,6 +1321,16 @@ FOUND = {
         Gateway("for-red", {"sso": "true"}),
         Up(),
     ],
+    "a route without its Gateway asks for a login on a host to take over": [
+        Apply("red/c"),
+        Create("a"),
+        Apply("red/a", route="routes"),
+        Up(),
+        Gateway("gates", None),
+        Apply("red/a", annotations={"sso": "true"}, route="routes"),
+        Up(take_over="a"),
+        Status(),
+    ],
 }
 
 

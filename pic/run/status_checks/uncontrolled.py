@@ -13,12 +13,14 @@ from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.model import names
 from pic.model.access_control.policy import MEMBERS, UNKNOWN, AccessPolicy
+from pic.model.notices import Reason
 from pic.model.plan import LiveResource
 from pic.model.problems import HostProblem, ReadyState, make_unverified
 from pic.model.register import HostEntry
 from pic.planning.desired import Claimants
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import has_lost_conflict
+from pic.planning.sources.selection import check_host_policy
 from pic.run.run_context import RunContext
 from pic.run.status_checks.in_force import ExpectedAccess, find_gaps
 from pic.run.status_checks.written import WrittenAccessReader
@@ -51,8 +53,9 @@ def _list_resources(
 ) -> Iterator[tuple[LiveResource, HostEntry]]:
     """Yield each resource to check, with an entry that names the owners of its host."""
     target = targets.load_host_target(context.settings)
+    claimants_by_host = {**_find_detached_routes(context), **context.log.desired.claimants}
     for live in context.snapshot.live:
-        claimants = context.log.desired.claimants.get(live.host)
+        claimants = claimants_by_host.get(live.host)
         # Only the stack's own resources, and those that it adopts, have a namespace.
         if claimants is None or (live.namespace and not live.offered):
             continue
@@ -61,6 +64,16 @@ def _list_resources(
         entry = _find_owner_entry(live, claimants, reader.memory)
         if entry and (observed := target.observe_foreign_host(live, entry.key, context.snapshot)):
             yield observed, entry
+
+
+def _find_detached_routes(context: RunContext) -> dict[str, Claimants]:
+    """Return a route for each host that it may ask for, but cannot claim without its Gateway."""
+    return {
+        host: Claimants((route.key,), route.namespace, has_resource=False)
+        for route, host, problem in context.log.desired.refused_hosts
+        if problem.reason is Reason.ROUTE_NOT_ATTACHED
+        and check_host_policy(host, route.namespace, context.settings) is None
+    }
 
 
 def _find_owner_entry(live: LiveResource, claimants: Claimants, memory: Memory) -> HostEntry | None:
