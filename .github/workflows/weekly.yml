@@ -23,7 +23,7 @@ jobs:
           - chaos CHAOS_TARGET=pangolin-api
           - kills
           - sequences
-          - histories
+          - histories ARGS=--seed=1
           - histories-engine
           - fuzz
           - test-all
