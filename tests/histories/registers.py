@@ -20,6 +20,8 @@ class Registers:
         self._unrecorded = {stack: set() for stack in STACKS}
         # What each stack has lost since it last ran: its `state`, its `register`, or both.
         self._missing = {stack: set() for stack in STACKS}
+        # The ConfigMaps of each deleted register, until a run completes.
+        self._deleted = {}
         self.move()
 
     @property
@@ -61,6 +63,7 @@ class Registers:
             self._site.lose_state(stack)
             self._stateless.add(stack)
         if what != "state":
+            self._deleted.setdefault(stack, self._list_buckets(stack))
             for number in range(1, self._number + 1):
                 self._site.lose_register(stack, self._site.namespace(f"pic-{number}"))
         records = self._referee.records.values()
@@ -107,6 +110,11 @@ class Registers:
     def deployed(self, stack, result, before, held, *, is_unread):
         """Note the end of a deployment, with the sights and the held changes from before it."""
         self._unfinished.add(stack)
+        if stack in self._deleted and result.code not in (0, 8) and self._is_unrestored(stack):
+            # A refresh takes deleted ConfigMaps out of the state before the run writes them again.
+            self.forget(stack, "both")
+        if result.code in (0, 8):
+            self._deleted.pop(stack, None)
         self._missing[stack].clear()
         if self._places.setdefault(stack, self._number) != self._number:
             # Until a run completes, the state need not know that there is a register here.
@@ -124,6 +132,17 @@ class Registers:
             self._unrecorded[stack].clear()
             self._recorded[stack] = self._routes()
         self._referee.lost(stack, "both", self._unrecorded[stack])
+
+    def _list_buckets(self, stack):
+        config_maps = self._site.cluster.all("ConfigMap", self.namespace)
+        return {
+            body["metadata"]["name"]
+            for body in config_maps
+            if stack in body["metadata"]["name"] and "_bucket" in body.get("data", ())
+        }
+
+    def _is_unrestored(self, stack):
+        return not self._deleted[stack] <= self._list_buckets(stack)
 
     def _news(self, stack, before, held):
         referee = self._referee
