@@ -404,7 +404,10 @@ class _Guard:
             copied_rules = [
                 rule for rule in by_hand.rules if rule in declared.rules and rule not in asked.rules
             ]
-            if copied_rules:
+            # A hold copies rules only into a list that pic already manages. A first list comes from
+            # the sources, even if `asked` lacks it because they disagree about the login.
+            entry = self._request.memory.find_entry(live.host)
+            if copied_rules and entry and entry.own_rules is not None:
                 set_by_others = replace(set_by_others, rules=tuple(copied_rules[: unmanaged.MOST]))
         if set_by_others is OPEN:
             return resource
