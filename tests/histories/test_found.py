@@ -1321,16 +1321,6 @@ FOUND = {
         Gateway("for-red", {"sso": "true"}),
         Up(),
     ],
-    "a route without its Gateway asks for a login on a host to take over": [
-        Apply("red/c"),
-        Create("a"),
-        Apply("red/a", route="routes"),
-        Up(),
-        Gateway("gates", None),
-        Apply("red/a", annotations={"sso": "true"}, route="routes"),
-        Up(take_over="a"),
-        Status(),
-    ],
 }
 
 
@@ -1369,3 +1359,13 @@ def test_the_password_of_a_renamed_host_is_read_back_under_the_name_that_it_has(
     # The digest for the end of the rules in one namespace does not end them in the other.
     codes = [line.split()[-1] for line in trace if line.startswith("  exit code")]
     assert [it for it in codes if it != "0"] == ["8"]
+
+
+def test_status_fails_for_a_host_to_take_over_whose_route_has_lost_its_gateway():
+    history = [Apply("red/c"), Create("a"), Apply("red/a", route="routes"), Up()]
+    history += [Gateway("gates", None), Apply("red/a", annotations={"sso": "true"}, route="routes")]
+
+    world = replaying.replay([*history, Up(take_over="a")], repeats=True)
+
+    assert world.violations == []
+    assert world.referee.met["a status is checked while an intruder gets in"]

@@ -23,7 +23,7 @@ _SEPARATORS = frozenset(";,\"'")
 _TOKEN = re.compile(r"""[;,"']|[^\s;,"']+""")
 
 
-class Reading(NamedTuple):
+class RoleSplit(NamedTuple):
     """The roles into which an item splits.
 
     Attributes:
@@ -75,7 +75,7 @@ class RoleSlips:
         meant = {role for reading in slips.values() for role in reading.possible}
         return set(names).difference(slips) | meant.intersection(self._list_deployed_roles())
 
-    def _find_slips(self, names: Sequence[str]) -> dict[str, Reading]:
+    def _find_slips(self, names: Sequence[str]) -> dict[str, RoleSplit]:
         if not self._roles:
             return {}
         existing = {ADMIN, *(role.name for role in self._roles if not role.admin)}
@@ -106,7 +106,7 @@ class RoleSlips:
         return ()
 
 
-def split_into_roles(item: str, roles: Collection[str]) -> Reading:
+def split_into_roles(item: str, roles: Collection[str]) -> RoleSplit:
     """Return the roles that make up a whole item, whatever its case; none if a word is left."""
     roles_by_tokens = defaultdict(list)
     for role in sorted(roles):
@@ -114,7 +114,7 @@ def split_into_roles(item: str, roles: Collection[str]) -> Reading:
     lengths = sorted(set(map(len, roles_by_tokens)) - {0})
     tokens = _split_tokens(item)
     # The reading of the first tokens, for each number of them that has one.
-    readings = {0: Reading()}
+    readings = {0: RoleSplit()}
     for end in range(1, len(tokens) + 1):
         found = []
         if tokens[end - 1] in _SEPARATORS and end - 1 in readings:
@@ -123,14 +123,14 @@ def split_into_roles(item: str, roles: Collection[str]) -> Reading:
             before = readings[start]
             for role in roles_by_tokens.get(tokens[start:end], ()):
                 likely = tuple(dict.fromkeys((*before.likely, role)))
-                found.append(Reading(likely, before.possible | {role}))
+                found.append(RoleSplit(likely, before.possible | {role}))
         if found:
             readings[end] = _join_readings(found)
-    return readings.get(len(tokens), Reading())
+    return readings.get(len(tokens), RoleSplit())
 
 
-def _join_readings(readings: Sequence[Reading]) -> Reading:
-    return Reading(
+def _join_readings(readings: Sequence[RoleSplit]) -> RoleSplit:
+    return RoleSplit(
         likely=min((reading.likely for reading in readings), key=len),
         possible=frozenset(role for reading in readings for role in reading.possible),
     )
@@ -147,7 +147,7 @@ def _get_role_lists(claim: Claim) -> Sequence[tuple[str, ...]]:
     return claim.options.role_lists or (claim.options.access.roles,)
 
 
-def _describe_slips(names: Sequence[str], slips: Mapping[str, Reading]) -> str:
+def _describe_slips(names: Sequence[str], slips: Mapping[str, RoleSplit]) -> str:
     likely: list[str] = []
     for name in names:
         likely += slips[name].likely if name in slips else [name]
