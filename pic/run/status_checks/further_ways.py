@@ -8,7 +8,14 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from pic.model.access_control.policy import MEMBERS, OPEN, SECRETS, AccessPolicy, Part
+from pic.model.access_control.policy import (
+    MEMBERS,
+    OPEN,
+    SECRETS,
+    AccessPolicy,
+    Part,
+    has_only_denials,
+)
 from pic.model.ingress import Ingress
 from pic.model.notices import Reason
 from pic.planning.hosts import access_merge, written_access
@@ -49,6 +56,23 @@ def compute_reduced_policy(
     if methods and all(methods <= written_access.list_named_methods(side) for side in flawed):
         return reduced
     return None
+
+
+def keep_rules_behind_unclear_login(
+    asked: AccessPolicy, sides: Sequence[IngressOptions]
+) -> AccessPolicy:
+    """Return a policy in which no `allow` of one source skips the unclear login of another.
+
+    The merge of the sources does that only for a valid login.
+    """
+    for options in sides:
+        if written_access.has_valid_login(options) or not written_access.list_named_methods(
+            options
+        ):
+            continue
+        if has_only_denials(options.access.rules or ()):
+            return replace(asked, rules=tuple(rule.behind_login for rule in asked.rules))
+    return asked
 
 
 def _list_empty_parts(

@@ -109,7 +109,8 @@ class WrittenAccessReader:
         if obstacles and not unmet_keys:
             sides = [claim.options for claim in written.separate]
             if all(map(self._can_compare, sides)):
-                reduced = further_ways.compute_reduced_policy(policy, sides, sources)
+                asked = further_ways.keep_rules_behind_unclear_login(policy, sides)
+                reduced = further_ways.compute_reduced_policy(asked, sides, sources)
         return ExpectedAccess(
             policy=policy,
             reduced=reduced,

@@ -106,3 +106,22 @@ def test_a_way_in_from_the_dashboard_is_not_taken_for_the_missing_one(host, edit
     host.edit_in_dashboard(*edit)
 
     assert list_alarms(host)
+
+
+@pytest.mark.parametrize(
+    ("login", "other"),
+    [
+        ({"sso": "true"}, {"sso_roles": ""}),
+        pytest.param({"sso": "true"}, {"sso": "ture"}, marks=slow),
+    ],
+    ids=str,
+)
+def test_the_rule_of_one_ingress_must_not_skip_the_unclear_login_of_another(host, login, other):
+    exception = {"rules": "allow path /admin/*"}
+    host.deploy(**login, **exception)
+
+    host.apply_sibling(**other)
+    assert list_alarms(host) == {"not-in-force"}
+
+    host.apply_sibling(**other, **exception)
+    assert not list_alarms(host)
