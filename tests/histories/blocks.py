@@ -102,7 +102,9 @@ class Blocks:
         old = case.live(self._before[case.host]).door
         if case.host in self._referee.elsewhere or old.has_login or self._may_get_login(case):
             return
-        if door.sso and case.asks[0].is_flawed and "sso" not in case.record.edited:
+        (ask,) = case.asks
+        has_default_login = case.settings.get("defaultLogin") and not ask.says_no_sso
+        if door.sso and ask.is_flawed and not (has_default_login or "sso" in case.record.edited):
             yield "a public host gets SSO for a mistake", f"{door}"
         elif door == OPEN and "rules" in self._read_source(case).invalid:
             yield "a host with invalid rules stays public", f"{door}"

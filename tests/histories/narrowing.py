@@ -88,6 +88,13 @@ def _join_rules(statements):
     return tuple(rule for rules in (*denying, *others) for rule in rules)
 
 
+def _sso_replaces_whitelist(speakers):
+    """Say whether a source asks only for SSO, which wins unless another one names a lock."""
+    if any(speaker.methods.intersection(LOCKS) for speaker in speakers):
+        return False
+    return any("sso" in speaker.values and speaker.methods == {"sso"} for speaker in speakers)
+
+
 def find_lasting_login(before, after, statements, *, fixed):
     """Return a door with the logins and members of an old one that no statement takes away.
 
@@ -101,6 +108,8 @@ def find_lasting_login(before, after, statements, *, fixed):
     speakers = [each for each in statements if (each.parts | each.doubted) & methods]
     shared = methods.intersection(*(speaker.parts | speaker.doubted for speaker in speakers))
     door = before.but(rules=())
+    if after.sso and "whitelist" not in fixed and _sso_replaces_whitelist(speakers):
+        door = door.but(whitelist=NOBODY)
     for speaker in speakers:
         for part in list_parts(door) & {*METHODS, *LISTS}:
             if part in LISTS and part in speaker.values:

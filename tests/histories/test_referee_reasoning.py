@@ -68,6 +68,18 @@ RIGHT = {
         Up(),
         Apply("red/a2", {"whitelist-emails": "joe@example.org"}),
     ],
+    "one of two sources replaces its whitelist with SSO": [
+        Apply("red/a", {"whitelist-emails": "eve@example.org"}),
+        Apply("red/a2", {"whitelist-emails": "eve@example.org"}),
+        Up(),
+        Apply("red/a", SSO),
+    ],
+    "the default login returns beside an unknown key": [
+        Set({"defaultLogin": True}),
+        Apply("red/a", {"sso": "false"}),
+        Up(),
+        Apply("red/a", {"allowed-emails": "eve@example.org"}),
+    ],
     "a deny would lose its effect": [
         EXPLICIT,
         Apply("red/a", SSO | {"rules": "- deny path /admin/*"}),
