@@ -399,7 +399,9 @@ def _unprotected(case, sight, held, *, is_deep):
     live, record = case.live(sight), case.record
     asks, door = case.own(live), live.door
     # A host that would open to strangers counts as new, and may wait for its routes.
-    opens = "shared" in held and any(admitted(it.door) & STRANGERS for it in asks)
+    # So does one that a new `allow` rule would open to the office without a login.
+    newcomers = STRANGERS | (ANONYMOUS - sight.visits)
+    opens = "shared" in held and any(admitted(ask.door) & newcomers for ask in asks)
     # The wider access that a host would have behind a Gateway waits with its move there.
     is_entering = any(ask.gateway for ask in asks) and not serving.gateways_at(live.targets)
     waits_for_gateway = "moved" in held or ("shared" in held and is_entering)

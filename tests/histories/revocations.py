@@ -72,6 +72,9 @@ class Revocations:
                 self._doubt(case)
                 continue
             states = _list_states(case, live, result)
+            if case.own(live) and not states:
+                # The host is made from its present sources, so one that has left it has no say.
+                self._doubt(case)
             self._referee.report(2, host, self._check_revoked(case, live, is_deep=is_deep))
             old = case.live(self._before[host])
             if old and (old.key, old.backends) == (live.key, live.backends):
@@ -100,12 +103,16 @@ class Revocations:
     def read_binding(self, case, live):
         """Return the statements that pic has to read."""
         tenants, ingresses = self._tenants, []
+        # A source that has left the host has no say beside one that asks for a login.
+        has_heir = any(ask.door.has_login and not ask.is_flawed for ask in case.own(live))
         for ingress in self._list_own(live):
             annotations = tenants.all_ingresses[ingress]
             is_recorded = tenants.source(ingress) in self._authors[case.host].sure
             if ingress in tenants.asking(case.host):
                 if is_recorded or not case.record.lost:
                     ingresses.append(ingress)
+            elif has_heir:
+                continue
             elif is_recorded and has_access_key(annotations) and "enabled" not in annotations:
                 ingresses.append(ingress)
         return self.read_statements(case, ingresses)
