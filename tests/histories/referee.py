@@ -345,11 +345,18 @@ class Referee:
                 self.report(2, host, found, "after a refused run, ")
                 self.report(3, host, self._closed_by_rival(case, new))
 
+    def _list_staying_verdicts(self, host, held):
+        """Return a host's verdicts. The held move of an awaited host holds its removal too."""
+        verdicts = self._list_verdicts(host, held)
+        if "moved" in verdicts and self.strays.may_stay_for_owner(host):
+            return verdicts | {"removed"}
+        return verdicts
+
     def _check_reached(self, result, *, is_done, is_deep):
         for host, case in self.cases.items():
             if target_of(host) == self._server.luck.unread:
                 continue
-            sight, held = self.sights[host], self._list_verdicts(host, result.held)
+            sight, held = self.sights[host], self._list_staying_verdicts(host, result.held)
             held = held | {"removed"} if self.may_leave(result) else held
             if is_done or not self.forbidden:
                 self.report(2, host, invariants.unclosed(case, sight, held, is_deep=is_deep))
@@ -426,7 +433,7 @@ class Referee:
                 case = case._replace(record=replace(case.record, may_move=True))
             if not self._excuse(Excuse.MEMORY_LOST, applies=bool(case.record.lost)):
                 found = invariants.unclosed(
-                    case, self.sights[host], self._list_verdicts(host, held)
+                    case, self.sights[host], self._list_staying_verdicts(host, held)
                 )
                 self.report(4, host, found, "diff shows no change, but ")
 

@@ -31,7 +31,7 @@ class Strays:
 
     def __init__(self, tenants, referee):
         self._tenants, self._referee = tenants, referee
-        self._strays, self._before = {}, {}
+        self._strays, self._before, self._approved = {}, {}, {}
 
     def _lives(self, host):
         referee = self._referee
@@ -53,6 +53,12 @@ class Strays:
     def is_awaited(self, host):
         return host in self._strays
 
+    def may_stay_for_owner(self, host):
+        """Say whether a host may still await its source, since an approval can be outdated."""
+        stray = self._strays.get(host) or self._approved.get(host)
+        live = self._find(host, stray) if stray else None
+        return live is not None and live.backends == {stray.owner}
+
     def _is_of_operator(self, host):
         return host not in RECORDS and "a" in self._referee.elsewhere
 
@@ -63,7 +69,7 @@ class Strays:
         for host, stray in [*self._strays.items()]:
             live = self._find(host, stray)
             if live is None or host in approved:
-                del self._strays[host]
+                self._approved[host] = self._strays.pop(host)
             else:
                 self._before[host] = live
 

@@ -14,6 +14,8 @@ from tests.histories.steps import (
     Filter,
     MoveRegister,
     Neighbour,
+    Ports,
+    Rebuild,
     Rename,
     RenameHost,
     Secret,
@@ -29,6 +31,14 @@ HELD = [Apply("red/a", SSO), Up(), Apply("red/a"), Up()]
 RENAME = [RenameHost("red/a", "d"), Rename("a", to="d")]
 FREED_NAME = [Set({"maxMoves": 1}), Apply("red/a"), Up(), *RENAME, Apply("blue/a")]
 RIGHT = {
+    "a port awaits its Service while another namespace asks for it": [
+        Ports("red", {"tcp-ports": "15432:5432"}),
+        Up(),
+        Rebuild(new_id=True, restored="register"),
+        Up(),
+        Ports("blue", {"tcp-ports": "15432:5432"}),
+        Up(),
+    ],
     "a name is published in the run after a rename": [*FREED_NAME, Up()],
     "a history ends with such a rename": FREED_NAME,
     "a name is held in the run after a rename": [*FREED_NAME[1:], Up()],
