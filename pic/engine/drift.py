@@ -229,7 +229,7 @@ def _compare_declared_objects(
                     declared.policy, requires_login, outdated=overwritten, is_deployed=True
                 )
             ]
-            if entry and entry.held:
+            if entry and entry.marks:
                 # A held removal declares the host with its edits, which the register leaves out.
                 expectations += _read_register(live, memory)
             changed = DriftedObject(host, resource.key, DriftKind.CHANGED, tuple(fields))

@@ -261,7 +261,7 @@ class Resource(HostOrPort):
     Attributes:
         host: The public host, which is also the name of the resource in Pulumi.
         owners: The Ingresses that it comes from; they become its owner references.
-        held: Its sources cannot be resolved at the moment, so pic declares its live form again.
+        kept: Its sources cannot be resolved at the moment, so pic declares its live form again.
         adopts: A live object has this namespace and name: one of ours, or one to take over.
         inherits: This live object belongs to the Go controller, whose fields pic takes over.
         tenants: The namespaces that own it, if it leads through a Gateway.
@@ -279,7 +279,7 @@ class Resource(HostOrPort):
     owners: tuple[Owner, ...]
     labels: Mapping[str, str]
     spec: Spec
-    held: bool = False
+    kept: bool = False
     adopts: bool = False
     inherits: bool = False
     tenants: tuple[str, ...] = ()
@@ -315,14 +315,14 @@ class Record:
         ip: An IPv4 or IPv6 address in its canonical form. A plan from files alone has a text that
             begins with `unknown`, if the record follows a status.
         owners: The Ingresses that it comes from.
-        held: Its sources cannot be resolved at the moment, so pic declares its live form again.
+        kept: Its sources cannot be resolved at the moment, so pic declares its live form again.
         proxy: The ingress class or the Gateway whose own address it has; else empty.
     """
 
     host: str
     ip: str
     owners: tuple[Owner, ...]
-    held: bool = False
+    kept: bool = False
     proxy: str = field(default="", compare=False)
 
     @property

@@ -26,7 +26,7 @@ from pic.model.published import Known
 BUCKETS = "0123456789abcdef"
 # Stands in place of a digit for the ConfigMap of `Register.known`.
 ORGANISATION = "org"
-# Flags in the field `held` of an entry whose source has not arrived since a cluster was rebuilt.
+# Flags in the field `marks` of an entry whose source has not arrived since a cluster was rebuilt.
 # `INFERRED`: pic knows the host or record only by the stack's marker in Pangolin or Pi-hole.
 # `AWAITED`: the entry is from the old cluster.
 INFERRED = "inferred"
@@ -167,7 +167,7 @@ class HostEntry(HostOrPort):
             such as `apps/shop@hash`.
         gateways: The Gateways that it was published through, each as `namespace/name`.
         last_move: How it came to its namespace; None once it has changed after that.
-        held: A flag for each kind of change that a limit holds, such as `weakened:5`, and
+        marks: A flag for each kind of change that a limit holds, such as `weakened:5`, and
             `INFERRED`, `AWAITED` or `OPTED_OUT` (`guard.hold_marks`).
         proxy: None if it leads to no proxy, or a release before 0.3.0 has written the entry.
         login_by_default: Whether its login came from `pic:defaultLogin`, and not from the
@@ -214,7 +214,7 @@ class HostEntry(HostOrPort):
     shared: tuple[str, ...] = ()
     gateways: tuple[str, ...] = ()
     last_move: LastMove | None = None
-    held: tuple[str, ...] = ()
+    marks: tuple[str, ...] = ()
     proxy: ProxyEntry | None = None
     login_by_default: bool = False
     closed: str = ""
@@ -324,7 +324,7 @@ class HostEntry(HostOrPort):
         # Without a source, it does not even show whether the host is behind a Gateway.
         if not self.source and not self.serial:
             return ()
-        return () if INFERRED in self.held else (self.namespace,)
+        return () if INFERRED in self.marks else (self.namespace,)
 
     @property
     def owners_text(self) -> str:
@@ -347,7 +347,7 @@ class RecordEntry:
     Attributes:
         record: The id of the record, such as `app.example.com/A`.
         namespace: The namespace of the Ingress that asks for it.
-        source: As in `HostEntry`, like `since`, `serial`, `gone`, `gone_by` and `held`.
+        source: As in `HostEntry`, like `since`, `serial`, `gone`, `gone_by` and `marks`.
         proxy: The ingress class or the Gateway from which it got its address; else empty.
     """
 
@@ -359,7 +359,7 @@ class RecordEntry:
     serial: int = 0
     gone: str = ""
     gone_by: GoneBy | None = None
-    held: tuple[str, ...] = ()
+    marks: tuple[str, ...] = ()
     proxy: str = ""
 
     @property

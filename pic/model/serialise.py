@@ -118,7 +118,7 @@ def dump_resource(value: Resource) -> Json:
         "namespace": value.namespace,
         "name": value.name,
         "owners": dump_owners(value.owners),
-        "held": value.held,
+        "held": value.kept,
         "labels": dict(sorted(value.labels.items())),
         "spec": dump_spec(value.spec),
     }

@@ -178,7 +178,7 @@ class _PlannedHosts:
             return False
         # A held host is declared in its live form, so pic must know all of it. When the hold ends,
         # the engine updates the host, and would undo an edit that pic has not read.
-        if planned.held or entry.held:
+        if planned.kept or entry.marks:
             return False
         # If a member's name has changed hands, equal names do not show that the ids are equal.
         if entry.stored_access is not None:

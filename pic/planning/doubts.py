@@ -46,7 +46,7 @@ def select_doubts(plan: Plan, details: Iterable[Notice], changes: Changes) -> li
     """
     changed_hosts = {resource.host for resource in changes.written}
     # A held host keeps its backends, even if the run blocks it.
-    planned_hosts = {resource.host for resource in plan.resources if not resource.held}
+    planned_hosts = {resource.host for resource in plan.resources if not resource.kept}
     written_hosts = planned_hosts & changed_hosts
     written = (resource for resource in plan.resources if resource.host in written_hosts)
     written_sources = {owner.about for resource in written for owner in resource.owners}

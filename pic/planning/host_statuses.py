@@ -52,9 +52,9 @@ def _decide_planned_states(plan: Plan) -> dict[str, PlanState]:
     """Return the state of all that a plan declares or holds, by host or by the id of a record."""
     states = {}
     for resource in plan.resources:
-        states[resource.host] = PlanState.KEPT if resource.held else PlanState.EXPOSED
+        states[resource.host] = PlanState.KEPT if resource.kept else PlanState.EXPOSED
     for record in plan.records:
-        states[make_record_id(record)] = PlanState.KEPT if record.held else PlanState.EXPOSED
+        states[make_record_id(record)] = PlanState.KEPT if record.kept else PlanState.EXPOSED
     for change in plan.held:
         states[change.host] = PlanState.HELD
     return states

@@ -141,8 +141,8 @@ def compute_digest(
 
 def _list_declared_values(resource: Resource, kind: HostKind) -> list[object]:
     """Return the values that the engine gets for a host, as the input of `compute_digest`."""
-    # `held` is left out: a held resource is declared like any other.
-    resource = replace(resource, held=False) if resource.held else resource
+    # `kept` is left out: a kept resource is declared like any other.
+    resource = replace(resource, kept=False) if resource.kept else resource
     if not kind.object_kind:
         # Without an object, a host has neither labels nor owners.
         return [resource.host, *resource.key, serialise.dump_spec(resource.spec)]

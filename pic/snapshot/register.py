@@ -332,7 +332,7 @@ def _parse_host_entry(host: str, value: Raw, packed: object) -> Iterator[HostEnt
         gateways=_split_field(value, "gateways"),
         proxy=_parse_proxy_entry(parse_map(value, "proxy")),
         last_move=_parse_last_move(parse_map(value, "lastMove")),
-        held=_split_field(value, "held"),
+        marks=_split_field(value, "held"),
         closed=as_str(value.get("closed")),
         requires_login=value.get("requiresLogin") is True,
         reopened=value.get("reopened") is True,
@@ -400,7 +400,7 @@ def _parse_record_entries(host: str, value: Raw) -> Iterator[RecordEntry]:
                 serial=as_int(entry.get("serial")) or 0,
                 gone=as_str(entry.get("gone")),
                 gone_by=_parse_gone_by(entry),
-                held=_split_field(entry, "held"),
+                marks=_split_field(entry, "held"),
                 proxy=as_str(entry.get("proxy")),
             )
 

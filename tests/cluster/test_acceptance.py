@@ -39,7 +39,7 @@ def planned_resources(world: World, schema: Schema) -> Iterator[Resource]:
     """Yield the planned resources, without held ones, which the API server already has."""
     snapshot = assemble.build_snapshot(RawSnapshot(world, schema=schema))
     plan = build_plan(snapshot, Settings(), STACK, Ownership(STACK))
-    return (resource for resource in plan.resources if not resource.held)
+    return (resource for resource in plan.resources if not resource.kept)
 
 
 def refusal(transport: Transport, resource: Resource) -> str | None:

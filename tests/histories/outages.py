@@ -27,7 +27,7 @@ class _Moment(NamedTuple):
 
 def _unmarked(entry):
     """Return an entry without the mark that it gets when its bucket is stored in a new cluster."""
-    return replace(entry, held=tuple(it for it in entry.held if it != "awaited"))
+    return replace(entry, marks=tuple(it for it in entry.marks if it != "awaited"))
 
 
 class Outages:

@@ -98,7 +98,7 @@ def test_the_address_stays_while_the_host_is_kept(publisher: Publisher) -> None:
 
     idle_run.write_back_to_ingresses(context, pytest.fail)
 
-    assert [it.held for it in context.plan.resources] == [True, True]
+    assert [it.kept for it in context.plan.resources] == [True, True]
     assert sent(publisher) == []
 
 

@@ -413,7 +413,7 @@ def test_the_digest_depends_on_what_is_declared() -> None:
 
 def test_holding_a_resource_does_not_change_the_digest() -> None:
     [resource] = make_plan().resources
-    held = Plan((replace(resource, held=True),))
+    held = Plan((replace(resource, kept=True),))
 
     assert fingerprint.compute_digest(held, Settings()) == fingerprint.compute_digest(
         make_plan(), Settings()

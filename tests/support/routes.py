@@ -97,7 +97,7 @@ class World:
         """Return the level of access, and whether the host waits for a digest or is only kept."""
         waits = any(held.host == resource.host for held in self.plan.held)
         mark = " (held)" if waits else " (kept)"
-        return resource.policy.label + (mark if resource.held else "")
+        return resource.policy.label + (mark if resource.kept else "")
 
     def deploy(self, *objects: Object) -> "World":
         """Plan, and make that live."""

@@ -232,7 +232,7 @@ class _RecordPlanner:
             for live in self._ours[host].values():
                 # `doubt` is set if the record's marker does not prove that it is ours.
                 if make_record_id(live) in perhaps_wanted_ids and not live.doubt:
-                    records.append(Record(host, live.ip, (), held=True))
+                    records.append(Record(host, live.ip, (), kept=True))
         conflicting_hosts = (
             claim.host for claim in self._refused if claim.problem.reason is Reason.HOST_CONFLICT
         )
@@ -293,7 +293,7 @@ class _RecordPlanner:
             self._notices.add(winner.ingress, Problem(Reason.RECORD_SHADOWED, message, host))
         for address in addresses:
             record = Record(
-                host, address, owners, held=held, proxy=winner.get_trusted_proxy(address)
+                host, address, owners, kept=held, proxy=winner.get_trusted_proxy(address)
             )
             if self._may_declare(record, winner.ingress):
                 self._report_doubts(agreeing)
@@ -347,7 +347,7 @@ class _RecordPlanner:
             if stack_problem:
                 self._notices.add(ingress, stack_problem)
                 return True
-        if record.held or not others or _are_from_former_id(record, others, memory):
+        if record.kept or not others or _are_from_former_id(record, others, memory):
             return True
         shadowed = record.host in self._snapshot.shadows
         other = conflicts.find_holder(memory.list_other_stack_records(make_record_id(record)))

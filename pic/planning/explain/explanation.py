@@ -429,7 +429,7 @@ class Explainer:
     ) -> Iterator[Fact]:
         """Yield the values of `sso` and `block-access` for a host, each with where it was set."""
         http = resource.spec.http if resource else None
-        by_default = self.settings.default_login and resource and not resource.held
+        by_default = self.settings.default_login and resource and not resource.kept
         login_claims = [claim for claim in claims if claim.options.sso]
         block_claims = [claim for claim in claims if claim.options.block_access]
         # A protection that no source asks for comes from a setting, or from the live object.

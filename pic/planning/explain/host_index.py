@@ -153,7 +153,7 @@ def _list_record_facts(plan: Plan, changes: Changes) -> Iterator[tuple[str, Reco
     default_action = NO_CHANGE if changes.records.compared else UNREAD
     for record in plan.records:
         change = actions.get(record.key, default_action)
-        yield record.host, RecordFact(record.key[1], record.ip, record.held, change)
+        yield record.host, RecordFact(record.key[1], record.ip, record.kept, change)
     for removed in changes.records.removed:
         yield removed.host, RecordFact(removed.key[1], removed.ip, change=REMOVED)
 

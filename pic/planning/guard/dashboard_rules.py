@@ -22,7 +22,7 @@ def keep_whole_lists(
 ) -> None:
     """Declare the live rules of each waiting host that the dashboard has only made stricter."""
     for name, resource in list(builder.resources.items()):
-        if not (resource.spec.access.rules and (resource.held or name in held_hosts)):
+        if not (resource.spec.access.rules and (resource.kept or name in held_hosts)):
             continue
         host = hosts.find_live(name)
         if host and host.live and _keeps_live_rules(host, host.live, resource, desired):
@@ -73,7 +73,7 @@ def _keeps_live_rules(
     requested = desired.requested_access.get(live.key)
     if requested and requested.policy.rules == declared.rules:
         return False  # The annotation has taken the dashboard's rules over.
-    if resource.held or host.planned is None:
+    if resource.kept or host.planned is None:
         return True
     # An annotation that lets more visitors in would be held even without the dashboard.
     asked_rules = host.planned.spec.policy.rules

@@ -257,8 +257,7 @@ def close_hosts(
     for name in hosts.closed:
         declared = builder.resources.get(name)
         host = hosts.find_live(name)
-        # `held` means that the host is declared in its live form, and not as a source asks.
-        if host and declared and declared.held:
+        if host and declared and declared.kept:
             to_close[name] = host
     if not request.protects_only:
         for change in held:

@@ -156,7 +156,7 @@ class ExplicitEdits:
         objections = {name: self._find_objection(name) for name in collect_subject_ids(widenings)}
         losing_login = [change.subject for change in widenings if change.ends_login]
         for host in losing_login:
-            if hold_marks.MANY_LOGINS in host.entry.held:
+            if hold_marks.MANY_LOGINS in host.entry.marks:
                 objections[host.id] = hold_marks.MANY_LOGINS_OBJECTION
         counted = [host.id for host in losing_login if not objections[host.id]]
         if len(counted) > hold_marks.MOST_LOGINS:
@@ -184,7 +184,7 @@ class ExplicitEdits:
         """Say whether all widenings of a host are explicit once its deleted rules are `[]`."""
         planned = self._hosts.planned[name]
         # A private host cannot have the annotation, and a bypassed address list ends in a block.
-        if planned.held or planned.spec.access.private or name in self._desired.list_blocks:
+        if planned.kept or planned.spec.access.private or name in self._desired.list_blocks:
             return False
         return not self._find_objection(name, with_empty_rules=True)
 
@@ -310,13 +310,13 @@ class ExplicitEdits:
         """Say whether the sources of a host ask for visitors whom this run does not let in."""
         planned = self._hosts.planned[name]
         declared = builder.resources[name]
-        if declared is planned and not planned.held:
+        if declared is planned and not planned.kept:
             return False
         host = self._hosts.find_with_history(planned)
-        if host and declared.held and host.is_moved_by(planned):
+        if host and declared.kept and host.is_moved_by(planned):
             return True
         live = host.current if host else None
-        requested = self._desired.requested_access.get(planned.key) if planned.held else None
+        requested = self._desired.requested_access.get(planned.key) if planned.kept else None
         asked = requested.policy if requested else planned.spec.policy
         withheld = builder.withheld.get(name)
         deployed = (

@@ -44,7 +44,7 @@ def is_marked(change: GuardedChange, memory: Memory) -> bool:
     current_mark = _format_mark(change.verdict, memory.limits.settings)
     if entry is None or not current_mark:
         return False
-    old_marks = (mark for mark in entry.held if mark.startswith(f"{change.verdict}:"))
+    old_marks = (mark for mark in entry.marks if mark.startswith(f"{change.verdict}:"))
     return any(not _is_limit_raised(old_mark, current_mark) for old_mark in old_marks)
 
 
@@ -73,8 +73,8 @@ def compute_next_marks(
     for entries in (register.hosts, register.records):
         for name, entry in entries.items():
             # `entry.held` has the marks of the entry. `INFERRED` is decided anew below.
-            if entry.held and not _follows_sources(name, builder):
-                marks[name] = set(entry.held) - {INFERRED}
+            if entry.marks and not _follows_sources(name, builder):
+                marks[name] = set(entry.marks) - {INFERRED}
     for change in held:
         mark = _format_mark(change.verdict, request.settings)
         # No limit holds a change at a proxy, which has `tokens`, or the deletion of a closed host.
@@ -103,7 +103,7 @@ def with_opt_outs(
     for name, resource in builder.resources.items():
         requested = desired.requested_access.get(resource.key)
         if requested and requested.no_sso:
-            needs_mark = name in held_hosts and not resource.held
+            needs_mark = name in held_hosts and not resource.kept
         else:
             entry = memory.register.hosts.get(name)
             needs_mark = bool(entry and logins.has_opted_out(entry) and resource.policy.has_login)
@@ -116,7 +116,7 @@ def _exceeds_login_limit(held: GuardedChange, settings: Settings) -> bool:
     """Say whether the limit of `pic:autoApprove` holds the loss of a login, or has held it."""
     if not held.ends_login or held.objection != MANY_LOGINS_OBJECTION:
         return False
-    return settings.auto_approve is AutoApprove.EXPLICIT or MANY_LOGINS in held.subject.entry.held
+    return settings.auto_approve is AutoApprove.EXPLICIT or MANY_LOGINS in held.subject.entry.marks
 
 
 def _find_inferred_ids(
@@ -137,7 +137,7 @@ def _find_inferred_ids(
         *(records.find_live(name) for name, record in builder.records.items() if not record.owners),
     )
     for subject in without_source:
-        if subject and subject.is_awaited and AWAITED not in subject.entry.held:
+        if subject and subject.is_awaited and AWAITED not in subject.entry.marks:
             yield subject.id
 
 
@@ -147,7 +147,7 @@ def _follows_sources(name: str, builder: PlanBuilder) -> bool:
     Sources are the Ingresses or routes that ask for it. `held` means that it keeps its live form.
     """
     declared = builder.resources.get(name) or builder.records.get(name)
-    return declared is not None and not declared.held
+    return declared is not None and not declared.kept
 
 
 def _format_mark(verdict: Verdict, settings: Settings) -> str:

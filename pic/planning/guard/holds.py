@@ -125,7 +125,7 @@ class PlanBuilder:
         # record would also move, they are in the new namespace.
         keeps_owners = change.verdict is Verdict.RETARGETED and not subject.find_planned_move()
         owners = self.records[subject.id].owners if keeps_owners else ()
-        self.records[subject.id] = Record(subject.live.host, subject.live.ip, owners, held=True)
+        self.records[subject.id] = Record(subject.live.host, subject.live.ip, owners, kept=True)
 
     def block_unfinished_moves(self, hosts: HostSubjects, notices: NoticeLog) -> None:
         """Block each kept host whose move to another namespace was interrupted, if it is unsafe.
@@ -134,7 +134,7 @@ class PlanBuilder:
         blocked if it has a credential or still leads to the old backend.
         """
         kept_hosts = [
-            resource for resource in self.resources.values() if resource.held and not resource.port
+            resource for resource in self.resources.values() if resource.kept and not resource.port
         ]
         for resource in kept_hosts:
             host = hosts.find_live(resource.host)

@@ -45,13 +45,13 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
     resource = outcome_if_approved.remembered_resource
     # The register could not record the approval if the host gets no entry, or if the host stays
     # closed (blocked in place of being deleted), since its entry then stays as it is.
-    if resource is None or (resource.held and host.is_closed):
+    if resource is None or (resource.kept and host.is_closed):
         return False
     if change.tokens:
         # A change with `tokens` is at a proxy, such as Traefik. The register stores its approval,
         # but only for the owners in the entry. So it cannot pass while a change of owners is held.
         has_new_owners = host.planned is not None and moves.changes_owners(host.entry, host.planned)
-        return not (resource.held and has_new_owners)
+        return not (resource.kept and has_new_owners)
     # The change passes if its approval makes any difference to what the run declares or remembers.
     outcome_if_held = make_hold([*others, change])
     return outcome_if_approved != outcome_if_held
@@ -60,7 +60,7 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
 def can_move(held: Sequence[GuardedChange]) -> bool:
     """Say whether a host would get to its new namespace, although some changes of it wait."""
     resource = make_hold(held).remembered_resource
-    return resource is not None and not resource.held
+    return resource is not None and not resource.kept
 
 
 def merge_second_names(changes: Sequence[GuardedChange]) -> list[GuardedChange]:

@@ -93,7 +93,7 @@ class OpenedNames:
             # A failed read is no lasting reason to wait.
             if bypass and Barrier.UNREAD_RULES not in bypass:
                 bypasses[name] = bypass
-            elif resource.held and entry and entry.second_name_of:
+            elif resource.kept and entry and entry.second_name_of:
                 bypasses[name] = entry.second_name_of, entry.bypassed
         return bypasses
 

@@ -42,14 +42,14 @@ def narrow_waiting_hosts(
     protectors = Protectors(request, desired)
     admitting_nobody = set()
     for name, resource in list(builder.resources.items()):
-        if not (resource.held or name in held_hosts) or resource.port or name in builder.withheld:
+        if not (resource.kept or name in held_hosts) or resource.port or name in builder.withheld:
             continue
         host = hosts.find_live(name)
         # A private host that pic cannot list is kept without being declared (`adopts`).
         if host is None or host.live is None or host.is_moved_by(resource) or not resource.adopts:
             continue
         sources = protectors.find_deciding_sources(host)
-        protecting = protectors.find_protecting_sources(host) if resource.held else []
+        protecting = protectors.find_protecting_sources(host) if resource.kept else []
         for narrower in desired.narrowers:
             narrowed, admits_nobody = narrower.narrow_host(resource, host.live, sources, protecting)
             if desired.obstacles.get(name, NO_STOP).reason is Reason.REGISTER_FULL:

@@ -53,7 +53,7 @@ def keep_live_forms(
                 builder.resources[name] = replace(builder.resources[name], keeps_rename=True)
     records = markers.select_managed_records(request.snapshot.records or (), builder.records)
     builder.records = {
-        make_record_id(record): Record(record.host, record.ip, owners=(), held=True)
+        make_record_id(record): Record(record.host, record.ip, owners=(), kept=True)
         for record in records
     }
     builder.untouched.update(register.records)

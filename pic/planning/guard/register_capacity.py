@@ -130,7 +130,7 @@ def _revert_record(records: dict[str, Record], name: str, old: AnyEntry | None) 
     """Replace a record in `records` by its old form, or drop it. Return the desired record."""
     wanted = records.pop(name)
     if isinstance(old, RecordEntry) and not old.gone:
-        records[name] = Record(old.host, old.ip, owners=(), held=True)
+        records[name] = Record(old.host, old.ip, owners=(), kept=True)
     return wanted
 
 
@@ -198,7 +198,7 @@ def _split_fixed_and_optional(
             old = register.hosts.get(entry.host)
             # A live host needs an entry in any case.
             is_unregistered = old is None and bool(inventory.get_own_objects(entry.host))
-            is_optional = not (resources[entry.host].held or is_unregistered)
+            is_optional = not (resources[entry.host].kept or is_unregistered)
         else:
             old = register.records.get(entry.record)
             is_optional = True

@@ -132,7 +132,7 @@ class SecondNames:
         needs_login = entry.requires_login
         policy = live.policy
         if planned:
-            needs_login |= planned.requires_login or (planned.held and entry.declared.has_login)
+            needs_login |= planned.requires_login or (planned.kept and entry.declared.has_login)
             policy = effective_access.compute_policy_after(planned, live)
         return needs_login and misses_login(replace(policy, blocked=False, enabled=True))
 

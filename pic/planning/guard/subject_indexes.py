@@ -375,7 +375,7 @@ class RecordSubjects:
         """
         if subject.entry.gone_by is GoneBy.RENAMED:
             return True  # A killed run has noted that, and has not deleted the record.
-        if subject.is_awaited or subject.entry.held:
+        if subject.is_awaited or subject.entry.marks:
             return False  # Its removal waits for a cause that is older than the rename.
         return subject.entry.host in self._memory.new_names
 

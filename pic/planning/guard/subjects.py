@@ -112,7 +112,7 @@ class HostSubject:
         before = self.approved
         wanted = effective_access.compute_policy_after(resource, self.current)
         # A host that was deployed with `require-login` counts as having had a login.
-        if self.entry.requires_login and not (resource.requires_login or resource.held):
+        if self.entry.requires_login and not (resource.requires_login or resource.kept):
             before = replace(before, unseen_login=not wanted.has_login)
         return before, wanted
 
@@ -252,7 +252,7 @@ class HostSubject:
         Each is written as `namespace/name`. A host that is removed or kept as it is changes no
         tunnel.
         """
-        if self.planned is None or self.planned.held:
+        if self.planned is None or self.planned.kept:
             return None
         old = self.entry.tunnel
         new = format_tunnel(self.planned)
@@ -266,7 +266,7 @@ class HostSubject:
         A site is a network that Pangolin reaches through a tunnel. A host that only gains a backend
         or a site needs no approval.
         """
-        if self.live is None or self.planned is None or self.planned.held:
+        if self.live is None or self.planned is None or self.planned.kept:
             return None
         if self.has_former_backend:
             return None  # its move has passed the guard, and only has to be finished

@@ -96,9 +96,9 @@ class TemporaryBlocks:
         """Return a resource that requires a login until the end of `require-login` is deployed."""
         if not host.entry.requires_login:
             return resource
-        if resource.held and host.live and host.live.policy.unseen_login:
+        if resource.kept and host.live and host.live.policy.unseen_login:
             resource = replace(resource, unmanaged=UNSEEN_LOGIN)
-        if resource.held or host.id in self._hosts_losing_login:
+        if resource.kept or host.id in self._hosts_losing_login:
             return replace(resource, requires_login=True)
         return resource
 
@@ -117,7 +117,7 @@ class TemporaryBlocks:
         """Block one host if it would be open against the will of its sources."""
         # While a move is held or has failed, the new namespace has no say.
         planned = self._planned.get(host.id)
-        if planned and resource.held and host.is_moved_by(planned):
+        if planned and resource.kept and host.is_moved_by(planned):
             planned = None
         other_sources = self._list_other_sources(host, resource, is_claimed=planned is not None)
         if _has_lasting_block(host, resource, planned, other_sources):
@@ -130,7 +130,7 @@ class TemporaryBlocks:
         has_dashboard = self._request.snapshot.schema.access
         request = request or find_request(other_sources, has_dashboard=has_dashboard)
         self._report_mistakes(host, other_sources)
-        if not (request or resource.held or resource.requires_login):
+        if not (request or resource.kept or resource.requires_login):
             return
         policy = _predict_unblocked_access(resource, host)
         if request and _lacks_protection(policy, request):
@@ -146,7 +146,7 @@ class TemporaryBlocks:
         self, host: HostSubject, resource: Resource, *, is_claimed: bool
     ) -> list[tuple[Ingress, IngressOptions]]:
         """Return the sources that may still protect a kept host, although they do not get it."""
-        if not resource.held:
+        if not resource.kept:
             return []
         protectors = self._protectors
         sources = protectors.find_sources(host)

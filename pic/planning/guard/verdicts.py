@@ -116,8 +116,8 @@ class Verdicts:
             for subject in self.removed
         ):
             return False
-        # A closed host does not count as surviving while it is planned in its live form (`held`).
-        still_closed = {name for name in subjects.closed & staying if subjects.planned[name].held}
+        # A closed host does not count as surviving while it is planned in its live form (`kept`).
+        still_closed = {name for name in subjects.closed & staying if subjects.planned[name].kept}
         surviving = staying - still_closed
         if not subjects.live_ids.isdisjoint(surviving):
             return False

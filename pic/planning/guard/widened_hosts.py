@@ -119,7 +119,7 @@ def find_default_login_hosts(
 
     def has_default_login(host: str) -> bool:
         resource = planned.get(host)
-        if resource is None or resource.held or not resource.spec.http.sso:
+        if resource is None or resource.kept or not resource.spec.http.sso:
             # Its sources did not decide this login, so the login still has its earlier cause.
             return host in had_default_login
         return is_on and _lacks_login_annotations(resource, ingresses)
@@ -350,7 +350,7 @@ class _WidenedHost:
             meanwhile = (
                 f"keeps its {' and '.join(CREDENTIALS[credential] for credential in credentials)}"
             )
-        if self.resource.held and lost == [LOGIN] and host.live and host.live.is_observed:
+        if self.resource.kept and lost == [LOGIN] and host.live and host.live.is_observed:
             # A held host is planned in its live form, so its Ingress may still ask for the login.
             reason = "the login was removed in Pangolin, and the host would be public without it"
         after = self.wanted

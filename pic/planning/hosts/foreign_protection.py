@@ -118,7 +118,7 @@ class ForeignProtectionCheck:
         opens_again = entry and entry.closed and _is_public(resource, claimed.live)
         if (claimed.live.is_bare or opens_again) and not merged.is_behind_proxy:
             return claims
-        if resource.held:
+        if resource.kept:
             return ()
         # The host is planned exactly as it was deployed, so it has no new path.
         if entry and entry.spec_hash == serialise.hash_spec(resource.spec):

@@ -292,7 +292,7 @@ def make_live_form(live: LiveResource) -> Resource:
     """Return the resource that declares a live object exactly as it is.
 
     Pulumi deletes whatever a program leaves out, so a host that must not change is declared in this
-    form. `held` marks the resource as such, and `adopts` says that its object exists already.
+    form. `kept` marks the resource as such, and `adopts` says that its object exists already.
     """
     return Resource(
         host=live.host,
@@ -301,7 +301,7 @@ def make_live_form(live: LiveResource) -> Resource:
         owners=live.owners,
         labels=live.labels,
         spec=live.held_spec,
-        held=True,
+        kept=True,
         adopts=True,
     )
 

@@ -142,20 +142,20 @@ class Memory:
         if self.stored.status is RegisterStatus.UNSET:
             return False
         if host_entry := self.register.hosts.get(name):
-            # `held` is a tuple of flags here. `INFERRED` says that an earlier run guessed the owner
+            # `INFERRED` says that an earlier run guessed the owner
             # from the marker.
-            return INFERRED in host_entry.held or not host_entry.namespace
+            return INFERRED in host_entry.marks or not host_entry.namespace
         record_entry = self.register.records.get(name)
-        return record_entry is None or INFERRED in record_entry.held
+        return record_entry is None or INFERRED in record_entry.marks
 
     def is_awaited(self, name: str) -> bool:
         """Say whether the source of a host or record may still arrive, as in a rebuilt cluster.
 
         That is so unless an entry that was stored in this cluster knows it. Either pic knows it
-        only by its marker, or `assemble_memory` has put `AWAITED` among its entry's flags, `held`.
+        only by its marker, or `assemble_memory` has put `AWAITED` among its entry's flags, `marks`.
         """
         entry = self.register.hosts.get(name) or self.register.records.get(name)
-        return self.is_inferred(name) or (entry is not None and AWAITED in entry.held)
+        return self.is_inferred(name) or (entry is not None and AWAITED in entry.marks)
 
     @property
     def has_new_id(self) -> bool:
@@ -457,7 +457,7 @@ def _make_renamed_entry(old: HostEntry, host: str) -> HostEntry:
         shared=old.shared,
         gateways=old.gateways,
         last_move=old.last_move,
-        held=old.held,
+        marks=old.marks,
         proxy=old.proxy,
         login_by_default=old.login_by_default,
         closed=old.closed,

@@ -136,12 +136,12 @@ def _with_awaited_entries(register: Register, snapshot: Snapshot) -> Register:
 def _with_awaited_flag(entry: Entry) -> Entry:
     """Return an entry with the flag `AWAITED`, which says that its source may still arrive.
 
-    The field `held` has an entry's flags. An entry with `INFERRED`, which pic knows only by its
+    The field `marks` has an entry's flags. An entry with `INFERRED`, which pic knows only by its
     marker, counts as awaited already.
     """
-    if INFERRED in entry.held:
+    if INFERRED in entry.marks:
         return entry
-    return replace(entry, held=tuple(sorted({*entry.held, AWAITED})))
+    return replace(entry, marks=tuple(sorted({*entry.marks, AWAITED})))
 
 
 def _find_records_stored_here(snapshot: Snapshot, stack_id: str) -> set[str]:
@@ -154,7 +154,7 @@ def _find_records_stored_here(snapshot: Snapshot, stack_id: str) -> set[str]:
         for name, entry in _with_awaited_entries(stored, snapshot).records.items():
             bucket = stored.buckets.get(choose_bucket(entry.host))
             is_own = bucket is not None and bucket.stack_id == stack_id
-            has_seen_source = AWAITED not in entry.held and INFERRED not in entry.held
+            has_seen_source = AWAITED not in entry.marks and INFERRED not in entry.marks
             if is_own and not entry.gone and has_seen_source:
                 known.add(name)
     return known

@@ -20,7 +20,7 @@ def changes_owners(entry: HostEntry, resource: Resource) -> bool:
     A host behind a Gateway is owned by its tenants, and any other host by its namespace. If the
     entry names no owners, the result is whether the object's namespace changes.
     """
-    if resource.held and resource.namespace == entry.namespace:
+    if resource.kept and resource.namespace == entry.namespace:
         return False
     if not entry.owners:
         return resource.namespace != entry.namespace
@@ -64,7 +64,7 @@ def find_move_to_record(
         return None
     if not is_unfinished(entry, live, is_confirmed=memory.is_confirmed(entry.host)):
         return None
-    if resource.held:
+    if resource.kept:
         return entry.last_move
     # The new namespace may have asked for one of the old backends since.
     remaining = set(entry.last_move.backends) - _collect_backend_addresses(resource.spec)

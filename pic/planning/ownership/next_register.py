@@ -52,7 +52,7 @@ _UNVERSIONED = (
     "former_uid",
     "gateways",
     "last_move",
-    "held",
+    "marks",
     "proxy",
     "shared",
     "login_by_default",
@@ -115,7 +115,7 @@ class RegisterBuilder:
         removed_access: The access of each live host that the run removes.
         members: The roles and users of the organisation, for their ids.
         untouched: The hosts and records whose entry stays as it is.
-        marks: The flags for the field `held` of each entry, such as `weakened:5`, by its name.
+        marks: The flags for the field `marks` of each entry, such as `weakened:5`, by its name.
         default_logins: The hosts whose login came from `pic:defaultLogin`.
         closed: The entry of each closed host, which does not follow from its declaration.
         annotations: The field of that name of each entry, by host, like `former_annotations`.
@@ -229,12 +229,12 @@ class RegisterBuilder:
         return old if new == cleared else new
 
     def _with_hold_marks(self, name: str, entry: Entry) -> Entry:
-        """Return an entry whose field `held` has this run's marks for a host or record.
+        """Return an entry whose field `marks` has this run's marks for a host or record.
 
         A mark, such as `weakened:5`, makes later runs go on holding a change that exceeded a limit.
         """
         marks = self.marks.get(name, ())
-        return entry if marks == entry.held else replace(entry, held=marks)
+        return entry if marks == entry.marks else replace(entry, marks=marks)
 
     def _make_missing_entries(self, resources: Mapping[str, Resource]) -> dict[str, HostEntry]:
         """Return entries, built from live objects, for the unplanned hosts that still need one.
@@ -266,7 +266,7 @@ class RegisterBuilder:
         registered = self.memory.register.hosts.get(host)
         lives = self.inventory.get_own_objects(host)
         # A held host is declared as it is live, so its old entry has to complete the new one.
-        old = registered if resource.held else None
+        old = registered if resource.kept else None
         sso, block = self._choose_login_and_block(resource, old, lives)
         source = _format_first_source(resource)
         # A held resource in Pangolin may name no source. The old entry then supplies it.
@@ -276,7 +276,7 @@ class RegisterBuilder:
         moved_from = self.moved_from.get(host, "")
         former_names = resource.former_names
         # A hold may keep a list that no source has at the moment.
-        if registered and (resource.held or host in self.held):
+        if registered and (resource.kept or host in self.held):
             former_names = registered.former_names
         set_by_others = resource.unmanaged
         # `keeps_hashes` is true only with the Integration API. There, a disabled host is noted
@@ -351,7 +351,7 @@ class RegisterBuilder:
         # A held object of an operator keeps its live login and block. With the Integration API
         # (`keeps_hashes`), a hold may cover only the backends, so the plan decides. The plan
         # also decides for a withheld host, since pic has set its live block only for the hold.
-        if resource.held and not (self.memory.keeps_hashes or (old and old.withheld)):
+        if resource.kept and not (self.memory.keeps_hashes or (old and old.withheld)):
             for live in lives:
                 sso |= bool(live.spec.http.sso)
                 block |= bool(live.spec.http.block_access)

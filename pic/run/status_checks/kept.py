@@ -19,7 +19,7 @@ def find_problems(host: HostUnderCheck) -> Iterator[HostProblem]:
     planned = host.planned
     # Check only a held host that pic has read from Pangolin itself (`is_observed`), and not from an
     # operator's object. A host without any backend (`is_bare`) is reported by the target.
-    if not (planned and planned.held and live.is_observed) or live.is_bare:
+    if not (planned and planned.kept and live.is_observed) or live.is_bare:
         return
     advice = "Correct what the warnings about its sources name, so that pic can repair it"
     if host.select_notices(Reason.HELD):

@@ -55,7 +55,7 @@ def build_rows(context: RunContext) -> list[RecordRow]:
         planned = record.ip if record else ""
         row = RecordRow(host, family.value, tuple(sorted(namespaces)), addresses, planned)
         state, message = _compute_state(row, entry, context)
-        if record and record.held and not message:
+        if record and record.kept and not message:
             message = "pic keeps it as it is for now"
         result.append(replace(row, state=str(state), message=message))
     return sorted(result, key=lambda row: (STATES.index(row.state), row.host, row.family))

@@ -120,7 +120,7 @@ def _check_against_plan(host: HostUnderCheck, row: StatusRow) -> Iterator[HostPr
 
 def _check_unknown_members(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield a remark for each list of roles or users that pic deploys without an unknown name."""
-    if host.planned is None or host.planned.held or host.live.port:
+    if host.planned is None or host.planned.kept or host.live.port:
         return
     # Any other invalid value is about a whole source, or keeps the host as it is.
     notices = host.select_notices(Reason.INVALID_ANNOTATION)

@@ -128,7 +128,7 @@ def _build_declaration(
     `blocked` has the hosts that are blocked in Pangolin now. A held host whose paths pic only
     remembers raises a `PangolinError`.
     """
-    routing = live.routing if resource.held and live else Knowledge()
+    routing = live.routing if resource.kept and live else Knowledge()
     if routing.basis is Basis.REMEMBERED:
         # Its paths are unknown, so declaring it could open more than is open now.
         raise PangolinError(
@@ -196,7 +196,7 @@ def _build_wanted_resource(resource: Resource, rows: _Rows, live: LiveResource |
     pangolin_id = live.pangolin_id if live else NO_ID
     placed = sites.spread_over_sites(published, resource, pangolin_id)
     detail = published.get_detail(pangolin_id)
-    if resource.held and live and not live.routing.is_read:
+    if resource.kept and live and not live.routing.is_read:
         placed = []  # the provider leaves them
     domain = "" if port else _find_domain_id(resource, published, is_live=live is not None)
     if not (domain or port) or placed is None:

@@ -59,7 +59,7 @@ class PangolinHost(LiveResource):
         if self.offered:
             yield FieldChange(field_paths.MADE_BY, "others", "pic")
         # A private host that pic cannot list is held without being declared.
-        if self.access.why and (resource.adopts or not resource.held):
+        if self.access.why and (resource.adopts or not resource.kept):
             yield UNKNOWN_ACCESS
 
     def drop_departed_users(self, names: tuple[str, ...]) -> tuple[str, ...]:

@@ -43,9 +43,9 @@ def spread_over_sites(
     """
     spec = resource.spec
     detail = published.get_detail(number)
-    if detail and (spec.tunnel is None or (resource.held and len(spec.tunnel.sites) > 1)):
+    if detail and (spec.tunnel is None or (resource.kept and len(spec.tunnel.sites) > 1)):
         # A killed run may leave a host without a backend, or between two sites. If the host has to
-        # stay unchanged (`held`), it keeps exactly its live backends.
+        # stay unchanged (`kept`), it keeps exactly its live backends.
         return list_enabled_backends(detail.targets)
     if spec.tunnel is None:
         return None

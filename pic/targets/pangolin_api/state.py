@@ -20,7 +20,7 @@ def decode_resource(host: str, entry: StateResource, published: Published | None
     spec = _build_spec(inputs.decode(entry.inputs), published)
     namespace, name = entry.key
     return Resource(
-        host=host, namespace=namespace, name=name, owners=(), labels={}, spec=spec, held=True
+        host=host, namespace=namespace, name=name, owners=(), labels={}, spec=spec, kept=True
     )
 
 

@@ -138,9 +138,9 @@ def _build_offered_host(
 def _is_written_to(resource: Resource, live: LiveResource) -> bool:
     """Say whether the plan would update the resource `live`, which so keeps its id.
 
-    It would not if the host stays unchanged (`held`), belongs to another source, or is private.
+    It would not if the host stays unchanged (`kept`), belongs to another source, or is private.
     """
-    return not resource.held and resource.key == live.key and not resource.spec.access.private
+    return not resource.kept and resource.key == live.key and not resource.spec.access.private
 
 
 def list_notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Iterator[Notice]:

@@ -186,6 +186,6 @@ def _find_unsettled_hosts(planned: RunContext, hosts: Iterable[str]) -> set[str]
     plan = planned.plan
     memory = planned.memory
     unsettled = {*planned.changes.names, *(held.host for held in plan.held)}
-    unsettled.update(resource.host for resource in plan.resources if resource.held)
+    unsettled.update(resource.host for resource in plan.resources if resource.kept)
     unsettled.update(host for host in hosts if not memory.is_confirmed(host))
     return unsettled

@@ -21,7 +21,7 @@ def test_the_plan_has_the_shape_of_its_version() -> None:
         targets=(FULL, Backend("b", 81)),
     )
     plan = Plan(
-        (Resource("app.example.com", "prod", "x", (WEB,), {"b": "2", "a": "1"}, spec, held=True),),
+        (Resource("app.example.com", "prod", "x", (WEB,), {"b": "2", "a": "1"}, spec, kept=True),),
         (Record("nas", "192.0.2.1", (WEB,)),),
         (Notice(Reason.BLOCK_ACCESS, Ref("Ingress", "prod", "web"), "blocked"),),
     )

@@ -10,7 +10,7 @@ from tests.support.statuses import with_statuses
 
 HOST = "a.example.com"
 PLANNED = Resource(HOST, "red", "a", (), {}, Spec())
-UNCHANGED = Resource(HOST, "red", "a", (), {}, Spec(), held=True)
+UNCHANGED = Resource(HOST, "red", "a", (), {}, Spec(), kept=True)
 RECORD = Record(HOST, "192.0.2.1", ())
 
 
@@ -37,7 +37,7 @@ def test_a_requested_host_has_one_state_in_each_target(plan, exposure, dns):
 
 
 def test_a_name_is_kept_if_one_of_its_records_is():
-    kept = Record(HOST, "2001:db8::1", (), held=True)
+    kept = Record(HOST, "2001:db8::1", (), kept=True)
 
     plan = with_statuses(Plan(records=(RECORD, kept)))
 

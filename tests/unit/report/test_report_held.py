@@ -215,7 +215,7 @@ def test_hostile_text_stays_text() -> None:
 
 
 def test_a_record_that_waits_does_not_count_as_one_whose_ingress_is_unclear() -> None:
-    nas, tv = Record("nas.lan", "192.0.2.7", (), held=True), Record("tv.lan", "::1", (), held=True)
+    nas, tv = Record("nas.lan", "192.0.2.7", (), kept=True), Record("tv.lan", "::1", (), kept=True)
     waiting = next(held for held in ALL if held.host == "nas.lan/A")
     live = tuple(LiveRecord(it.host, it.ip, ours=True) for it in (nas, tv))
     changes = replace(

@@ -68,7 +68,7 @@ def everything() -> Review:
         Notice(Reason.HELD, WEB, "held.org keeps its login", "held.org"),
     )
     plan = with_statuses(
-        Plan((resource("weak.org"),), (Record("kept.lan", "192.0.2.4", (), held=True),), notices)
+        Plan((resource("weak.org"),), (Record("kept.lan", "192.0.2.4", (), kept=True),), notices)
     )
     outside = OutsideExposure(OutsideChange.ADDED, "prod", "raw", live("outside.org"))
     review = build(PROD, plan, changes, refusals=(Refusal("refused.org would go"),))

@@ -7,9 +7,7 @@ import pytest
 from dev.harness.workspace import ROOT
 
 REPORTS = ("report", "cli", "watch/status")
-# The `held` of these is a list of held changes. Any other may be the flag of a resource or record.
-WITH_HELD_CHANGES = {"plan", "changes", "explained", "explanation", "shown", "self", "values"}
-INPUTS = {"refused_hosts", "refused_records", "desired"}
+INPUTS = {"kept", "refused_hosts", "refused_records", "desired"}
 MAKERS = {"HostStatus", "HostView", "HostOutcome", "decide_statuses"}
 
 
@@ -19,8 +17,6 @@ def get_last_name(node):
 
 def is_derivation(node):
     match node:
-        case ast.Attribute(attr="held"):
-            return get_last_name(node.value) not in WITH_HELD_CHANGES
         case ast.Attribute():
             return node.attr in INPUTS
         case ast.Call():
@@ -37,8 +33,8 @@ def find_derivations(source):
 @pytest.mark.parametrize(
     ("source", "derives"),
     [
-        ("'kept' if resource.held else ''", True),
-        ("explained.resource.held", True),
+        ("'kept' if resource.kept else ''", True),
+        ("explained.resource.kept", True),
         ("context.log.desired.obstacles", True),
         ("HostView(PlanState.KEPT)", True),
         ("return HostState.LIVE if explained.live else HostState.PLANNED", True),

@@ -25,7 +25,7 @@ def test_the_digest_depends_on_the_records() -> None:
 
 
 def test_the_digest_ignores_what_the_record_in_pihole_does_not_show() -> None:
-    assert digest(NAS) == digest(replace(NAS, held=True)) == digest(replace(NAS, owners=()))
+    assert digest(NAS) == digest(replace(NAS, kept=True)) == digest(replace(NAS, owners=()))
 
 
 def test_the_conditions_name_pihole_only_if_it_is_a_target() -> None:

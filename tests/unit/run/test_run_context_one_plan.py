@@ -28,6 +28,6 @@ def test_plan_shows_a_held_host_with_the_paths_that_pangolin_has(tmp_path, monke
         deployed = publisher.read_context().plan
 
     [held] = deployed.resources
-    assert (held.held, [it.path for it in held.spec.targets]) == (True, ["^/api(/|$)"])
+    assert (held.kept, [it.path for it in held.spec.targets]) == (True, ["^/api(/|$)"])
     expected = json.loads(json.dumps(serialise.dump_plan(deployed)))
     assert (code, json.loads(out)["resources"]) == (0, expected["resources"])

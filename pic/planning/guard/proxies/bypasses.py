@@ -45,7 +45,7 @@ def find_bypass(
     Say that Traefik asks for a login at wiki.example.com, and the host would now lead to another
     proxy or straight to its Service. A lost login always counts. Another lost filter counts only if
     Pangolin lets in strangers, who have no credentials. The result is None if the plan keeps the
-    host as it is live (`planned.held`).
+    host as it is live (`planned.kept`).
     """
     # `before` has the address, logins and other filters of the old proxy, and `after` of the new.
     before = host.entry.proxy
@@ -59,7 +59,7 @@ def find_bypass(
                 live_virtual_host, [owner.about for owner in planned.owners]
             )
         before = make_filter_entry(live_virtual_host, before)
-    if before is None or planned.held:
+    if before is None or planned.kept:
         return None
     after = make_filter_entry(virtual_host) if virtual_host else ProxyEntry(address="")
     if after.address == before.address:

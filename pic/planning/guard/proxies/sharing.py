@@ -72,7 +72,7 @@ class SharedHostGuard:
         self._can_block = request.snapshot.schema.protection
         for planned in hosts.planned.values():
             # A closed host is blocked in place of being deleted, so nobody reaches its proxy.
-            stays_closed = planned.held and planned.host in hosts.closed
+            stays_closed = planned.kept and planned.host in hosts.closed
             if not stays_closed:
                 self._judge_host(planned)
 
@@ -382,7 +382,7 @@ class SharedHostGuard:
         host = self._hosts.known.get(unblocked.host)
         if host is None or host.live is None or host.planned is None:
             return True
-        if host.approved.blocked or (unblocked.held and host.live.policy.blocked):
+        if host.approved.blocked or (unblocked.kept and host.live.policy.blocked):
             return True
         virtual_host = self._virtual_hosts.find_virtual_host(host.planned)
         policy = self._compute_effective_policy(unblocked)
@@ -424,7 +424,7 @@ class SharedHostGuard:
                 self._add_host_approvals_and_block(
                     builder, virtual_host, approved, is_reported=host in held_for_sharing
                 )
-            elif resource.held and (entry := self._find_current_entry(resource)):
+            elif resource.kept and (entry := self._find_current_entry(resource)):
                 tokens = tuple(sorted(approved))
                 builder.resources[host] = replace(resource, shared=tokens, proxy=entry.proxy)
         # A withheld host that is not published gets an entry too, which must forget nothing.
@@ -483,7 +483,7 @@ class SharedHostGuard:
         and labels, pic would forget that the backend is a proxy. Any other resource is unchanged.
         """
         host = self._hosts.known.get(resource.host)
-        if not (resource.held and host and host.live) or self._virtual_hosts.find_virtual_host(
+        if not (resource.kept and host and host.live) or self._virtual_hosts.find_virtual_host(
             resource
         ):
             return resource
@@ -504,7 +504,7 @@ class SharedHostGuard:
         # Pangolin may keep strangers away from a filter for now. Its approval must last anyway, so
         # add the filters that they would reach if the host had no protection (`OPEN`).
         present += map(ExposedItem.of_filter, virtual_host.find_unknown_filters(OPEN))
-        return tuple(sorted(select_kept_tokens(approved, present, is_held=resource.held)))
+        return tuple(sorted(select_kept_tokens(approved, present, is_held=resource.kept)))
 
     def _make_backend_marks(
         self, resource: Resource, virtual_host: VirtualHost, before: ProxyEntry | None
@@ -516,7 +516,7 @@ class SharedHostGuard:
         """
         sources = self._sources_by_host.get(resource.host, ())
         marks = reached.compute_proxy_backend_marks(virtual_host, sources, self._request.snapshot)
-        if before and resource.held:
+        if before and resource.kept:
             marks.update(before.backends)
         return tuple(sorted(marks))
 
@@ -546,7 +546,7 @@ class SharedHostGuard:
         # Note the kinds that pic may not list, so that their routes do not look new later.
         public.update(self._opt_ins.unlisted)
         sources = {hash_source(source) for source in self._find_claiming_sources(resource)}
-        if before and resource.held:
+        if before and resource.kept:
             # A route that is detached or deleted for a while is not new when it returns.
             public.update(before.public)
             sources.update(before.sources)
@@ -555,7 +555,7 @@ class SharedHostGuard:
                 served.mark for served in virtual_host.served if served.mark in before.sources
             )
         # If the host is held, or pic may not list some kinds, an earlier filter may still exist.
-        keeps_filters = resource.held or self._opt_ins.unlisted
+        keeps_filters = resource.kept or self._opt_ins.unlisted
         with_filters = bypasses.make_filter_entry(virtual_host, before if keeps_filters else None)
         return replace(
             with_filters,
@@ -657,7 +657,7 @@ class SharedHostGuard:
         offer = offers.get_offer(host, Verdict.SHARED)
         # A host that has to stay at its old proxy has no offer, and still exposes its routes. So
         # does one that was judged with a block, which a hold has made needless.
-        if offer is None and not (resource.held or host in self._list_blocks):
+        if offer is None and not (resource.kept or host in self._list_blocks):
             return
         unapproved = self._find_unapproved(resource, virtual_host, approved=set(resource.shared))
         if not unapproved.items:

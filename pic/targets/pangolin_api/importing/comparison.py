@@ -47,7 +47,7 @@ class Trial:
         self._cluster_sites = cluster_sites
         self._published = snapshot.published or Published()
         self._planned = {
-            resource.host: resource for resource in plan.resources if not resource.held
+            resource.host: resource for resource in plan.resources if not resource.kept
         }
         self._live_hosts = {live.host: live for live in snapshot.live}
         self._hold_reasons = {hold.host: hold.reason for hold in plan.held}

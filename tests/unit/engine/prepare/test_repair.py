@@ -108,7 +108,7 @@ def test_strays_must_be_deleted_and_are_not_in_the_state() -> None:
 
 def adopted(resource: Resource, name: str) -> Resource:
     """Return the resource that declares a live object as it is."""
-    return replace(resource, host=name, held=True, adopts=True)
+    return replace(resource, host=name, kept=True, adopts=True)
 
 
 def test_a_stray_takes_the_name_of_its_host_if_that_is_free() -> None:

@@ -122,7 +122,7 @@ def test_a_login_is_kept_however_its_ingress_went_and_came(remembered: object) -
     planned = plan(cluster([ingress(A)], (), [remembered]))  # type: ignore[list-item]
 
     [resource] = planned.resources
-    assert (resource.spec.http.sso, resource.held) == (True, False)
+    assert (resource.spec.http.sso, resource.kept) == (True, False)
     assert unworded(planned.held) == (WEAK,)
     assert says(sentences(planned.held), "prod/web", "sso")
 
@@ -151,7 +151,7 @@ def test_an_object_that_only_bears_our_labels_blocks_and_is_not_touched() -> Non
     planned = plan(cluster([ingress(A, sso="true")], [victim, stranger], [OWNED]))
 
     [resource] = planned.resources
-    assert (resource.key, resource.held, resource.spec.http.sso) == (victim.key, True, True)
+    assert (resource.key, resource.kept, resource.spec.http.sso) == (victim.key, True, True)
     assert says(sentences(planned.notices), "evil/mine", A)
     assert planned.held == ()
 

@@ -39,7 +39,7 @@ def test_more_removals_than_the_limit_are_held_as_they_are() -> None:
     assert [(it.host, it.verdict, it.old) for it in planned.held] == [
         (host, Verdict.REMOVED, "prod (public)") for host in HOSTS[:6]
     ]
-    assert [it.held for it in planned.resources] == [True] * 6 + [False] * 2
+    assert [it.kept for it in planned.resources] == [True] * 6 + [False] * 2
     assert plan(removing(5)).held == ()
     assert reasons(plan(removing(5))) == {GoneBy.PIC}
 
@@ -54,7 +54,7 @@ def test_a_held_host_gets_back_the_protection_that_a_user_has_taken_from_its_obj
     for resource in planned.resources[:6]:
         assert (resource.spec.http.sso, resource.spec.http.block_access) == (True, True)
     assert planned.register is not None
-    marked = [replace(it, held=("removed:5/0.2",)) for it in entries]
+    marked = [replace(it, marks=("removed:5/0.2",)) for it in entries]
     assert [planned.register.hosts[host] for host in HOSTS[:6]] == marked
 
 
@@ -185,7 +185,7 @@ def test_a_host_that_is_held_for_another_reason_leads_nowhere_else() -> None:
 
     planned = plan(replace(world, ingresses=(broken,)), settled(max_retargeted=0))
 
-    assert ({it.held for it in planned.resources}, planned.held) == ({True}, ())
+    assert ({it.kept for it in planned.resources}, planned.held) == ({True}, ())
 
 
 def test_two_reasons_to_hold_a_host_are_both_told_and_the_login_stays() -> None:

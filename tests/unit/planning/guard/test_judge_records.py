@@ -53,7 +53,7 @@ def world(
 
 
 def shown(planned: Plan) -> list[tuple[str, str, bool]]:
-    return [(it.host, it.ip, it.held) for it in planned.records]
+    return [(it.host, it.ip, it.kept) for it in planned.records]
 
 
 def removing(count: int, namespace: str = "lab") -> Snapshot:
@@ -303,6 +303,6 @@ def test_without_a_register_any_record_may_belong_to_a_misspelt_ingress() -> Non
     snapshot = Snapshot(ingresses=(typo,), records=(LiveRecord(A, IP, ours=True),))
 
     assert [
-        (it.host, it.held)
+        (it.host, it.kept)
         for it in dns_records.plan_records(snapshot, settings(), NoticeLog()).records
     ] == [(A, True)]

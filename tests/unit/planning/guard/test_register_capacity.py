@@ -135,7 +135,7 @@ def test_a_live_host_that_would_grow_keeps_its_rules_and_gets_its_login(filled) 
 
     after = planned([*(it for it in first.resources if it != small), grown], first)
 
-    (held,) = (it for it in after.resources if it.held)
+    (held,) = (it for it in after.resources if it.kept)
     assert (held.host, held.spec.access, held.spec.http.sso) == (small.host, addresses(0), True)
     assert reread(after.register).hosts[small.host].access == addresses(0)
 
@@ -190,5 +190,5 @@ def test_with_pangolin_what_waits_is_told_and_keeps_its_rules(tmp_path, monkeypa
 
         assert publisher.read_context().plan.register == plan.register
     assert plan.register.hosts == first.register.hosts
-    assert [(it.host, it.held) for it in plan.resources] == [(old, True)]
+    assert [(it.host, it.kept) for it in plan.resources] == [(old, True)]
     assert {it.host for it in plan.notices if it.reason == "RegisterFull"} == {old, new}

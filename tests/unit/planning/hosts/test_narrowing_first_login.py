@@ -33,7 +33,7 @@ def test_the_secret_of_a_guest_does_not_become_the_first_login(credential: Part)
     planned = plan_routes(annotated(OWNER, whitelist_emails=ANN), guest)
 
     [kept] = planned.resources
-    assert (kept.held, planned.held) == (True, ())
+    assert (kept.kept, planned.held) == (True, ())
     assert (kept.policy.emails, kept.policy.credentials, kept.policy.blocked) == ((ANN,), {}, False)
 
 
@@ -44,7 +44,7 @@ def test_the_secret_of_the_owner_becomes_the_first_login(credential: Part) -> No
     planned = plan_routes(owner, annotated(GUEST, whitelist_emails=ANN))
 
     [kept] = planned.resources
-    assert (kept.held, planned.held) == (True, ())
+    assert (kept.kept, planned.held) == (True, ())
     assert kept.policy.credentials == {credential: "shop/door"}
     assert (kept.policy.emails, kept.policy.blocked) == (None, False)
 

@@ -86,7 +86,7 @@ def test_a_live_host_gets_a_new_path_only_behind_a_block(written, tmp_path):
         [update] = context.changes.updated
         # An unknown login adds no path, like the login of another controller.
         is_kept = next(iter(written)) not in BARE
-        assert (update.resource.held, update.resource.policy.label) == (is_kept, "blocked")
+        assert (update.resource.kept, update.resource.policy.label) == (is_kept, "blocked")
         assert publisher.server.reach(NEW) == "nothing"
 
 
@@ -96,7 +96,7 @@ def test_a_live_host_gets_a_bare_login_or_block(written):
 
     http = resource.spec.http
     assert (http.sso, http.block_access) == ("sso" in written, "block-access" in written)
-    assert not resource.held
+    assert not resource.kept
 
 
 @pytest.mark.parametrize(
@@ -158,7 +158,7 @@ def test_only_the_full_sso_false_releases_and_only_from_an_unknown_key(written):
 def test_with_hold_a_new_host_waits_for_every_unknown_key(written, hosts):
     planned = plan(ingress(written, OLD, NEW), foreign_protection=ForeignProtection.HOLD)
 
-    assert {it.host for it in planned.resources if not it.held} == set(hosts)
+    assert {it.host for it in planned.resources if not it.kept} == set(hosts)
 
 
 @pytest.mark.parametrize(

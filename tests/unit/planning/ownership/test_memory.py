@@ -102,9 +102,9 @@ def test_where_state_and_register_know_a_host_the_protecting_value_counts() -> N
 
     assert memory.register.hosts == {
         A: entry(A, sso=True, block_access=True),
-        B: entry(B, block_access=True, held=("awaited",)),
+        B: entry(B, block_access=True, marks=("awaited",)),
     }
-    only_in_state = replace(records[1], held=("awaited",))
+    only_in_state = replace(records[1], marks=("awaited",))
     assert memory.register.records == {"a/A": stored.records["a/A"], "b/A": only_in_state}
     assert memory.stored == stored
     assert memory.hosts.keys() == {entry(A).key, ("prod", "other"), entry(B).key}

@@ -35,7 +35,7 @@ SETTINGS = Settings(stack_id=STACK_ID, register_namespace="pic")
 RECENTLY, LONG_AGO = "2026-01-01T12:00:00Z", "2025-12-31T00:00:00Z"
 
 
-def resource(remembered: HostEntry, *, held: bool = False) -> Resource:
+def resource(remembered: HostEntry, *, kept: bool = False) -> Resource:
     """Return the resource that becomes an entry."""
     source = remembered.source.removeprefix("Ingress/")
     namespace, _, name = remembered.tunnel.partition("/")
@@ -49,7 +49,7 @@ def resource(remembered: HostEntry, *, held: bool = False) -> Resource:
             tunnel=TunnelRef(name, namespace),
             http=HttpConfig(sso=remembered.sso, block_access=remembered.block_access),
         ),
-        held=held,
+        kept=kept,
     )
 
 
@@ -274,9 +274,9 @@ def test_a_held_host_keeps_the_tunnel_and_the_protection_that_are_live() -> None
     )
     stored = register([entry(A, tunnel="far/default")])
 
-    held = after(remembering(stored), [resource(entry(A), held=True)], live=[protected])
+    held = after(remembering(stored), [resource(entry(A), kept=True)], live=[protected])
     free = after(remembering(stored), [resource(entry(A))], live=[protected])
-    new = after(begun(), [resource(entry(A), held=True)])
+    new = after(begun(), [resource(entry(A), kept=True)])
 
     assert [(it.tunnel, it.sso, it.block_access) for it in held.hosts.values()] == [
         ("far/default", True, True)
@@ -290,7 +290,7 @@ def test_a_held_record_without_owners_keeps_the_namespace_that_the_register_has(
 
     written = after(
         remembering(register((), [record])),
-        records=[Record(A, "192.0.2.1", (), held=True), Record(B, "192.0.2.2", ())],
+        records=[Record(A, "192.0.2.1", (), kept=True), Record(B, "192.0.2.2", ())],
     )
 
     assert written.records == {

@@ -23,7 +23,7 @@ SSO, OFF = {f"{PREFIX}sso": "true"}, {f"{PREFIX}enabled": "false"}
 def assert_holds(source):
     planned = plan(cluster([source], [live(OLD)], [entry(OLD)]))
 
-    assert [(it.host, it.held) for it in planned.resources] == [(OLD, True)]
+    assert [(it.host, it.kept) for it in planned.resources] == [(OLD, True)]
     [notice] = [it for it in planned.notices if it.reason is Reason.UNKNOWN_ANNOTATION]
     assert notice.message.endswith(HOLDS)
     return notice.message

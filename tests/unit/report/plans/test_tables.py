@@ -91,7 +91,7 @@ def test_the_riskiest_change_comes_first_and_empty_lists_are_left_out() -> None:
 
 def test_a_plan_has_resources_records_and_notices() -> None:
     owner = Owner("prod", "web", "uid")
-    bare = replace(wanted("b"), held=True, spec=Spec(), owners=(owner,))
+    bare = replace(wanted("b"), kept=True, spec=Spec(), owners=(owner,))
     plan = with_statuses(Plan((bare,), (Record("a", "10.0.0.1", (owner,)),), (REMARK,)))
 
     sections = list(tables.build_plan_sections(plan))
@@ -128,7 +128,7 @@ def test_a_tunnel_has_a_namespace_if_the_spec_has_one() -> None:
 def test_the_access_of_a_host_has_the_numbers_of_what_limits_and_widens_it() -> None:
     plain = wanted("u")
     access = Access(roles=("A", "B"), emails=("a@example.com",), rules=())
-    limited = replace(plain, spec=replace(plain.spec, access=access), held=True)
+    limited = replace(plain, spec=replace(plain.spec, access=access), kept=True)
 
     assert says(tables.describe_access(limited, PlanState.KEPT), "login", 2, 1)
 

@@ -16,7 +16,7 @@ from tests.support.statuses import with_statuses
 from tests.support.wording import says
 
 WEB = Owner("lab", "web", "uid-web")
-NAS = Record("nas.lan", "192.0.2.7", (WEB,), held=True)
+NAS = Record("nas.lan", "192.0.2.7", (WEB,), kept=True)
 NEW = Record("new.lan", "192.0.2.1", (WEB,))
 MOVED = RecordUpdate(
     Record("tv.lan", "192.0.2.3", (WEB,)), LiveRecord("tv.lan", "192.0.2.2", ours=True)

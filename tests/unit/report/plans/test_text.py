@@ -22,10 +22,10 @@ from tests.support.wording import says
 OWNER = Owner("prod", "web", "uid-1")
 
 
-def resource(host: str, http: HttpConfig | None = None, *, held: bool = False) -> Resource:
+def resource(host: str, http: HttpConfig | None = None, *, kept: bool = False) -> Resource:
     http = http or HttpConfig()
     spec = Spec(tunnel=TunnelRef("home"), http=http, targets=(Backend("web", 80, "http"),))
-    return Resource(host, "prod", f"pic-{host}", (OWNER,), {}, spec, held)
+    return Resource(host, "prod", f"pic-{host}", (OWNER,), {}, spec, kept)
 
 
 def live(host: str) -> LiveResource:
@@ -37,7 +37,7 @@ def test_an_empty_plan_is_one_line_of_counts() -> None:
 
 
 def test_a_plan_shows_hosts_then_records_then_notices_then_counts() -> None:
-    public, bare = resource("a.org"), resource("b.org", HttpConfig(sso=True), held=True)
+    public, bare = resource("a.org"), resource("b.org", HttpConfig(sso=True), kept=True)
     spec = replace(
         public.spec,
         tunnel=TunnelRef("home", "tunnels"),
@@ -164,7 +164,7 @@ def test_a_refused_review_that_cannot_be_acknowledged_offers_no_command() -> Non
 
 
 def test_text_markdown_and_html_agree_on_a_held_host_that_is_off() -> None:
-    planned = resource("a.org", held=True)
+    planned = resource("a.org", kept=True)
     off = replace(planned, spec=replace(planned.spec, enabled=False))
     plan = with_statuses(Plan((off,)))
     review = build(

@@ -54,7 +54,7 @@ def test_what_cannot_be_understood_changes_nothing_and_forgets_nothing(
 
     held = deployed(publisher, **options)
 
-    assert [it.held for it in held.plan.resources] == [True]
+    assert [it.kept for it in held.plan.resources] == [True]
     assert on_the_server(publisher) == before
     assert held.plan.register is not None
     assert known is not None

@@ -131,7 +131,7 @@ def test_a_kept_host_loses_the_removed_user_too(publisher, flaw):
 
     [kept] = publisher.deploy().plan.resources
 
-    assert (kept.held, admitted(publisher)) == (True, {BOB})
+    assert (kept.kept, admitted(publisher)) == (True, {BOB})
 
 
 @pytest.mark.parametrize(

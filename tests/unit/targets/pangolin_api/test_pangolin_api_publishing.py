@@ -242,7 +242,7 @@ def test_a_live_host_stays_while_its_domain_is_not_verified(publisher: Publisher
 
     context = publisher.read_context()
 
-    assert (bool(context.changes), [it.held for it in context.plan.resources]) == (
+    assert (bool(context.changes), [it.kept for it in context.plan.resources]) == (
         False,
         [True],
     )
@@ -279,7 +279,7 @@ def test_a_host_whose_site_is_gone_stays(publisher: Publisher) -> None:
 
     context = publisher.read_context()
 
-    assert ([it.held for it in context.plan.resources], bool(context.changes)) == (
+    assert ([it.kept for it in context.plan.resources], bool(context.changes)) == (
         [True],
         False,
     )

@@ -162,7 +162,7 @@ def test_what_is_held_is_declared_only_if_all_of_it_is_known(publisher: Publishe
     settings = context.settings
 
     with pytest.raises(PangolinError) as caught:
-        TARGET.declare(Plan((replace(planned, held=True),)), context.snapshot, settings)
+        TARGET.declare(Plan((replace(planned, kept=True),)), context.snapshot, settings)
 
     assert says(caught.value, HOST)
 
@@ -178,7 +178,7 @@ def test_a_second_resource_of_a_host_keeps_its_own_marker(publisher: Publisher) 
     snapshot = plan_steps.with_ownership(context.config, replace(context.snapshot, published=both))
     [planned] = context.plan.resources
     live = max(snapshot.live, key=lambda it: it.pangolin_id)
-    stray = replace(planned, host="stray", name=live.name, held=True)
+    stray = replace(planned, host="stray", name=live.name, kept=True)
 
     [declared] = TARGET.declare(Plan((stray,)), snapshot, context.settings).resources
 

@@ -63,8 +63,8 @@ def failure(target: str, failure_class: str) -> dict[str, object]:
     }
 
 
-def resource(host: str, *, held: bool = False) -> Resource:
-    return Resource(host, "prod", host, (), {}, Spec(), held)
+def resource(host: str, *, kept: bool = False) -> Resource:
+    return Resource(host, "prod", host, (), {}, Spec(), kept)
 
 
 # Alive.
@@ -356,7 +356,7 @@ def test_hosts_and_notices_are_those_of_the_last_plan() -> None:
     )
     record = Record("c.example", "192.0.2.1", ())
     ipv6 = replace(record, ip="2001:db8::1")
-    resources = (resource("a.example"), resource("b.example", held=True))
+    resources = (resource("a.example"), resource("b.example", kept=True))
     assert (record.key[1], ipv6.key[1]) == (Family.A, Family.AAAA)
     health.record_evaluation(Plan((resource("old.example"),)), ())
 

@@ -55,7 +55,7 @@ def test_an_ingress_does_not_join_a_host_in_pangolin_itself(tmp_path, setting):
         def deployed(*ingresses, **settings):
             stack.ingresses(*ingresses)
             (resource,) = stack.deploy(**settings).plan.resources
-            return len(resource.spec.targets), resource.held
+            return len(resource.spec.targets), resource.kept
 
         assert deployed(at("/"), **hold) == (1, False)
         assert [deployed(at("/"), admin, **hold) for _ in range(2)] == [(1, True)] * 2

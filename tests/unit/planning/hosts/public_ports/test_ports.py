@@ -39,7 +39,7 @@ def have(publisher: Publisher, *services: Object) -> None:
 
 
 def kept(plan: Plan) -> dict[str, bool]:
-    return {it.host: it.held for it in plan.resources if ":" in it.host}
+    return {it.host: it.kept for it in plan.resources if ":" in it.host}
 
 
 @pytest.fixture
