@@ -9,7 +9,7 @@ Begin with `judge`, which has the steps in their order:
 - `verdicts` finds the changes that need an approval, with `widened_hosts`, `removals` and
   `server_names`. `take_overs` adds those after which strangers reach more.
 - `explicit_edits` says which widenings `pic:autoApprove` may deploy, with `plain_meaning` and
-  `protection_wishes`.
+  `protection_wishes`. Each of the others gets one of the `objections`.
 - `deletions` adds the deletions that would lose hand-made settings, and closes their hosts.
 - `digests` gives each such change a digest, and `approvals` says which of them the user has
   approved. `joint_changes` finds those that can be approved only together.

@@ -36,6 +36,12 @@ from pic.planning.guard import (
 )
 from pic.planning.guard.access_annotations import BLOCK, IMPLIED, OFF, ON, SSO
 from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.objections import (
+    MOST_LOGINS,
+    Objection,
+    PlainObjection,
+    describe_objection,
+)
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import GuardedChange, HostSubject, collect_subject_ids
 from pic.planning.hosts import effective_access
@@ -47,11 +53,6 @@ from pic.planning.sources.keys import IMPLY_SSO, PASSING, REQUIRE_LOGIN, VISIBIL
 if TYPE_CHECKING:
     from pic.planning.guard.proxies.sharing import SharedHostGuard
 
-# The register does not say why it has no annotations for a host.
-_NO_BASELINE = (
-    "pic has no earlier annotations to compare with, as after a move, a rename, a return, a"
-    " take-over, a conflict with the dashboard or a lost register"
-)
 _RULES = PASSING[Part.RULES]
 _EMPTY_RULES_ADVICE = f'To remove the rules without an approval, write {_RULES}: "[]"'
 # The changes that are no widening by an annotation, and so get no objection of their own.
@@ -157,10 +158,10 @@ class ExplicitEdits:
         losing_login = [change.subject for change in widenings if change.ends_login]
         for host in losing_login:
             if hold_marks.MANY_LOGINS in host.entry.marks:
-                objections[host.id] = hold_marks.MANY_LOGINS_OBJECTION
-        counted = [host.id for host in losing_login if not objections[host.id]]
-        if len(counted) > hold_marks.MOST_LOGINS:
-            objections |= dict.fromkeys(counted, hold_marks.MANY_LOGINS_OBJECTION)
+                objections[host.id] = PlainObjection.MANY_LOGINS
+        counted = [host.id for host in losing_login if objections[host.id] is None]
+        if len(counted) > MOST_LOGINS:
+            objections |= dict.fromkeys(counted, PlainObjection.MANY_LOGINS)
         return [replace(change, objection=objections[change.subject.id]) for change in widenings]
 
     def advise_empty_rules(self, held: Sequence[GuardedChange]) -> list[GuardedChange]:
@@ -168,7 +169,7 @@ class ExplicitEdits:
         needing_digest = collect_subject_ids(
             change
             for change in held
-            if change.ignores_limit or change.objection in ("", hold_marks.MANY_LOGINS_OBJECTION)
+            if change.ignores_limit or change.objection in (None, PlainObjection.MANY_LOGINS)
         )
         advised = []
         for change in held:
@@ -186,13 +187,14 @@ class ExplicitEdits:
         # A private host cannot have the annotation, and a bypassed address list ends in a block.
         if planned.kept or planned.spec.access.private or name in self._desired.list_blocks:
             return False
-        return not self._find_objection(name, with_empty_rules=True)
+        return self._find_objection(name, with_empty_rules=True) is None
 
-    def _find_objection(self, name: str, *, with_empty_rules: bool = False) -> str:
-        """Return why not all widenings of a host are explicit; "" if they are."""
+    def _find_objection(self, name: str, *, with_empty_rules: bool = False) -> Objection | None:
+        """Return why not all widenings of a host are explicit; None if they are."""
         host = self._hosts.find_with_history(self._hosts.planned[name])
         if host is None or host.planned is None or host.live is None:
-            return "the host is new" if host and host.entry.second_name_of else _NO_BASELINE
+            is_new = host is not None and bool(host.entry.second_name_of)
+            return PlainObjection.NEW_HOST if is_new else PlainObjection.NO_BASELINE
         if obstacle := self._find_obstacle(host, host.planned, host.live):
             return obstacle
         edits = self._list_edits(host)
@@ -201,32 +203,36 @@ class ExplicitEdits:
         before, wanted = host.compare_access(host.planned)
         found = find_widenings_to_approve(before, wanted)
         if not (edits and found):
-            return _NO_BASELINE
+            return PlainObjection.NO_BASELINE
         for widening in found:
-            objection = plain_meaning.describe_excess(widening, before, wanted)
-            objection = objection or _describe_accident(widening, edits)
-            if not objection and widening.token == LOGIN:
+            objection = plain_meaning.find_excess(widening, before, wanted)
+            objection = objection or _find_accident(widening, edits)
+            if objection is None and widening.token == LOGIN:
                 objection = self._find_wish(host.planned, wanted, edits)
             if objection:
                 return objection
-        return ""
+        return None
 
-    def _find_obstacle(self, host: HostSubject, planned: Resource, live: LiveResource) -> str:
-        """Return why no edit of a host's annotations counts now; "" if one may."""
+    def _find_obstacle(
+        self, host: HostSubject, planned: Resource, live: LiveResource
+    ) -> Objection | None:
+        """Return why no edit of a host's annotations counts now; None if one may."""
         if host.id in self._losing_filters:
-            return "the host also loses a filter of its ingress controller or Gateway"
+            return PlainObjection.LOSES_FILTER
         if live.read_failure:
-            return plain_meaning.UNREAD
+            return PlainObjection.UNREAD_ACCESS
         if host.find_foreign_secrets():
-            return "the host would use a Secret of another namespace"
+            return PlainObjection.FOREIGN_SECRET
         if self._defeats_dashboard(host, planned, live):
-            return "something from Pangolin's dashboard would be lost or bypassed"
+            return PlainObjection.DEFEATS_DASHBOARD
         if host.id not in self._desired.readable_sources:
-            return "an Ingress or route of the host has an error"
-        return ""
+            return PlainObjection.SOURCE_ERROR
+        return None
 
-    def _find_wish(self, planned: Resource, wanted: AccessPolicy, edits: Sequence[_Edit]) -> str:
-        """Return what else asks to protect a host that would lose its login; "" for nothing."""
+    def _find_wish(
+        self, planned: Resource, wanted: AccessPolicy, edits: Sequence[_Edit]
+    ) -> Objection | None:
+        """Return what else asks to protect a host that would lose its login; None for nothing."""
         return protection_wishes.find_wish(
             planned,
             self._list_sources(planned.host),
@@ -363,7 +369,10 @@ class ExplicitEdits:
 
 def with_objection_sentence(held: GuardedChange) -> GuardedChange:
     """Return a held change whose reason ends with why `pic:autoApprove` does not approve it."""
-    objection = held.objection or f"it never approves {_OUT_OF_SCOPE[held.verdict]}"
+    if held.objection is None:
+        objection = f"it never approves {_OUT_OF_SCOPE[held.verdict]}"
+    else:
+        objection = describe_objection(held.objection)
     sentence = f"{wording.name_setting('autoApprove')} does not apply, because {objection}"
     return replace(held, reason=f"{held.reason}. {sentence}")
 
@@ -374,20 +383,20 @@ def _get_retried_annotations(host: HostSubject) -> AccessAnnotations:
     return {} if host.is_confirmed else host.entry.former_annotations
 
 
-def _describe_accident(widening: Widening, edits: Sequence[_Edit]) -> str:
-    """Return why a widening may be an accident; "" if only a deliberate edit has caused it."""
+def _find_accident(widening: Widening, edits: Sequence[_Edit]) -> Objection | None:
+    """Return why a widening may be an accident; None if only a deliberate edit has caused it."""
     others = [edit for edit in edits if not edit.asks_for(widening)]
     if len(others) == len(edits):
         if widening.token == LOGIN and any(edit.new.get(SSO) == OFF for edit in edits):
-            return f'{SSO}: "{OFF}" counts only as a new value on an existing object of the owner'
+            return PlainObjection.SSO_OFF_IS_NO_EDIT
         if widening.token == LOGIN:
-            return f'no annotation sets {SSO} to "{OFF}"'
+            return PlainObjection.SSO_NOT_OFF
         if widening.part is Part.BLOCKED:
-            return f'the owner has not changed {BLOCK} from "{ON}" to "{OFF}"'
-        return "the owner has not added or changed an annotation for each widening of the host"
+            return PlainObjection.BLOCK_NOT_OFF
+        return PlainObjection.NOT_EDITED
     if any(edit.may_widen_by_accident for edit in others):
-        return "another Ingress, route or Gateway of the host has changed its access, or has gone"
-    return ""
+        return PlainObjection.OTHER_SOURCE_CHANGED
+    return None
 
 
 def _overrides_dashboard(

@@ -18,6 +18,9 @@ from pic.model.notices import Verdict
 from pic.model.register import AWAITED, INFERRED, OPTED_OUT
 from pic.planning.desired import Desired
 from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.objections import (
+    PlainObjection,
+)
 from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
 from pic.planning.guard.subjects import GuardedChange, collect_subject_ids
 from pic.planning.hosts import logins
@@ -25,9 +28,7 @@ from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import AutoApprove, Settings, Tenants
 
-MOST_LOGINS = 5
 MANY_LOGINS = "logins"
-MANY_LOGINS_OBJECTION = f"more than {MOST_LOGINS} hosts were to lose their login in one run"
 _NUMBER = re.compile(r"\d+(?:\.\d+)?(?:e-\d+)?")
 
 
@@ -114,7 +115,7 @@ def with_opt_outs(
 
 def _exceeds_login_limit(held: GuardedChange, settings: Settings) -> bool:
     """Say whether the limit of `pic:autoApprove` holds the loss of a login, or has held it."""
-    if not held.ends_login or held.objection != MANY_LOGINS_OBJECTION:
+    if not held.ends_login or held.objection is not PlainObjection.MANY_LOGINS:
         return False
     return settings.auto_approve is AutoApprove.EXPLICIT or MANY_LOGINS in held.subject.entry.marks
 

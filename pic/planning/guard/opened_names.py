@@ -16,6 +16,9 @@ from pic.model.access_control.policy import AccessPolicy
 from pic.model.register import Barrier
 from pic.planning.desired import Desired
 from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.objections import (
+    PlainObjection,
+)
 from pic.planning.guard.openness import Openness, measure_openness
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import GuardedChange, HostSubject, collect_subject_ids
@@ -56,7 +59,7 @@ class OpenedNames:
         return replace(
             widening,
             reason=f"{widening.reason}. Besides, {describe_bypass(*bypass)}",
-            objection=widening.objection or "the host would be a public second name",
+            objection=widening.objection or PlainObjection.SECOND_NAME,
             ignores_limit=True,
         )
 

@@ -15,9 +15,13 @@ from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced
 from pic.model.plan import Resource
 from pic.model.proxies import FilterKind
+from pic.planning.guard.objections import (
+    PlainObjection,
+    SeemingRestriction,
+    UnappliedProtection,
+)
 from pic.planning.sources import annotations
 from pic.planning.sources.foreign import foreign_annotations, lost_annotations
-from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 
 if TYPE_CHECKING:
     from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
@@ -33,7 +37,7 @@ def find_wish(
     *,
     drops_requirement: bool,
 ) -> str:
-    """Return a clause that names a wish for protection; "" if there is none. It ignores `sso`.
+    """Return a wish for protection; None if there is none. It ignores `sso`.
 
     Args:
         planned: The host that would lose its login.
@@ -43,22 +47,18 @@ def find_wish(
         drops_requirement: Whether the same edit deletes `require-login`.
     """
     if planned.requires_login:
-        return f"{PREFIX}{REQUIRE_LOGIN} still asks for a login"
+        return PlainObjection.LOGIN_REQUIRED
     if drops_requirement:
-        return f'{PREFIX}{REQUIRE_LOGIN} was deleted, and not set to "false"'
+        return PlainObjection.REQUIREMENT_DELETED
     for source in sources:
         keys = (*_find_unapplied_keys(source), *_find_foreign_protections(source, virtual_host))
         if keys:
-            shown = replace(keys[0], key=keys[0].key[: annotations.MOST_SHOWN])
-            return f"{source.about.title} may ask for protection with {shown}"
+            return UnappliedProtection(source.about, keys[0])
     if is_open(replace(wanted, blocked=False, enabled=True)):
         for rule in select_reachable_rules(wanted.rules):
             if rule.action != DENY:
-                return (
-                    f"{rule} looks like a restriction, but only a list of addresses that ends with"
-                    " deny cidr 0.0.0.0/0 and deny cidr ::/0 keeps strangers out"
-                )
-    return ""
+                return SeemingRestriction(rule)
+    return None
 
 
 def _find_unapplied_keys(source: Ingress) -> Iterator[Misplaced]:

@@ -19,6 +19,7 @@ from pic.model.plan import LiveRecord, LiveResource, Record, Resource
 from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.resource_types import KIND
+from pic.planning.guard.objections import Objection
 from pic.planning.hosts import effective_access, protections
 from pic.planning.ownership import moves, write_notes
 from pic.planning.ownership.next_register import format_tunnel
@@ -416,7 +417,7 @@ class GuardedChange:
         is_withheld: Whether the host is blocked or unpublished during the hold.
         opens: Whether the change would make the host public.
         member_lists: The roles, users, addresses or rules before and after, if only those widen.
-        objection: Why `pic:autoApprove` does not approve a widening, as a clause.
+        objection: Why `pic:autoApprove` does not approve a widening; None if it does.
         may_be_rename: Whether it may create the new name of a closed host as a separate resource.
     """
 
@@ -443,7 +444,7 @@ class GuardedChange:
     is_withheld: bool = False
     opens: bool = False
     member_lists: tuple[str, ...] = ()
-    objection: str = ""
+    objection: Objection | None = None
     may_be_rename: bool = False
 
     @property

@@ -4,7 +4,8 @@ import pytest
 
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.access_control.widening import find_widenings
-from pic.planning.guard.plain_meaning import describe_excess
+from pic.planning.guard.objections import describe_objection
+from pic.planning.guard.plain_meaning import find_excess
 from pic.planning.sources.access_values import parse_rules
 from tests.support.wording import says
 
@@ -13,7 +14,7 @@ API, ADMIN, CLIMBING = "allow path /api/*", "deny path /api/admin/*", "allow pat
 
 def find_objection(old, new, *, sso):
     before, wanted = (AccessPolicy(sso=sso, rules=parse_rules(text)) for text in (old, new))
-    return describe_excess(find_widenings(before, wanted)[0], before, wanted)
+    return find_excess(find_widenings(before, wanted)[0], before, wanted)
 
 
 @pytest.mark.parametrize(
@@ -32,7 +33,7 @@ def find_objection(old, new, *, sso):
 def test_an_ambiguous_exception_or_a_rule_that_loses_its_effect_is_held(old, new, named):
     objection = find_objection(old, new, sso=True)
 
-    assert says(objection, named)
+    assert says(describe_objection(objection), named)
     assert find_objection(old, new, sso=False) == objection
 
 
@@ -50,4 +51,4 @@ def test_an_ambiguous_exception_or_a_rule_that_loses_its_effect_is_held(old, new
     ],
 )
 def test_a_plain_edit_beside_those_is_deployed(old, new):
-    assert not find_objection(old, new, sso=True)
+    assert find_objection(old, new, sso=True) is None

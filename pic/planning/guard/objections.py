@@ -1,0 +1,162 @@
+"""Defines why `pic:autoApprove` does not approve a widening, and words each reason. No I/O.
+
+`explicit_edits` finds the objections. Decisions depend on their types, and never on their wording.
+"""
+
+from dataclasses import dataclass, replace
+from enum import Enum, auto
+from typing import assert_never
+
+from pic.model.access_control.access import AccessRule
+from pic.model.notices import Misplaced, Ref
+from pic.planning.guard.access_annotations import BLOCK, SSO
+from pic.planning.sources.annotations import MOST_SHOWN
+from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
+
+# How many hosts may lose their login in one run without a digest.
+MOST_LOGINS = 5
+
+
+class PlainObjection(Enum):
+    """An objection that has no further facts."""
+
+    # No edit of the host's annotations counts.
+    NEW_HOST = auto()
+    NO_BASELINE = auto()
+    LOSES_FILTER = auto()
+    UNREAD_ACCESS = auto()
+    FOREIGN_SECRET = auto()
+    DEFEATS_DASHBOARD = auto()
+    SOURCE_ERROR = auto()
+    SECOND_NAME = auto()
+    MANY_LOGINS = auto()
+    # The widening goes further than the plain meaning of an annotation.
+    SHARED_POLICY = auto()
+    LOSES_OTHER_LOGIN = auto()
+    OPENS_PRIVATE_HOST = auto()
+    RULES_ADMIT_STRANGERS = auto()
+    # The widening may be an accident.
+    SSO_OFF_IS_NO_EDIT = auto()
+    SSO_NOT_OFF = auto()
+    BLOCK_NOT_OFF = auto()
+    NOT_EDITED = auto()
+    OTHER_SOURCE_CHANGED = auto()
+    # Something else asks for a login.
+    LOGIN_REQUIRED = auto()
+    REQUIREMENT_DELETED = auto()
+
+
+@dataclass(frozen=True, slots=True)
+class AmbiguousPathRule:
+    """An `allow` or `pass` whose path Pangolin may read otherwise than its author."""
+
+    rule: AccessRule
+
+
+@dataclass(frozen=True, slots=True)
+class BroadAllowRule:
+    """A new `allow` by which more than some addresses or paths skip the login."""
+
+    rule: AccessRule
+
+
+@dataclass(frozen=True, slots=True)
+class IneffectiveRule:
+    """A rule that loses its effect, because `allow` decides its requests first."""
+
+    rule: AccessRule
+    allow: AccessRule
+
+
+@dataclass(frozen=True, slots=True)
+class SeemingRestriction:
+    """A rule that seems to replace the login, but keeps nobody out."""
+
+    rule: AccessRule
+
+
+@dataclass(frozen=True, slots=True)
+class UnappliedProtection:
+    """An annotation or a policy of a source that seems to replace the login, but has no effect."""
+
+    source: Ref
+    protection: Misplaced
+
+
+Objection = (
+    PlainObjection
+    | AmbiguousPathRule
+    | BroadAllowRule
+    | IneffectiveRule
+    | SeemingRestriction
+    | UnappliedProtection
+)
+
+
+def describe_objection(objection: Objection) -> str:  # noqa: C901, PLR0911, PLR0912 - one flat case for each objection
+    """Return an objection as a clause that can follow "because"."""
+    match objection:
+        case PlainObjection.NO_BASELINE:
+            # The register does not say why it has no annotations for a host.
+            return (
+                "pic has no earlier annotations to compare with, as after a move, a rename, a"
+                " return, a take-over, a conflict with the dashboard or a lost register"
+            )
+        case PlainObjection.NEW_HOST:
+            return "the host is new"
+        case PlainObjection.LOSES_FILTER:
+            return "the host also loses a filter of its ingress controller or Gateway"
+        case PlainObjection.UNREAD_ACCESS:
+            return "pic could not read all of the host's access in Pangolin"
+        case PlainObjection.FOREIGN_SECRET:
+            return "the host would use a Secret of another namespace"
+        case PlainObjection.DEFEATS_DASHBOARD:
+            return "something from Pangolin's dashboard would be lost or bypassed"
+        case PlainObjection.SOURCE_ERROR:
+            return "an Ingress or route of the host has an error"
+        case PlainObjection.SECOND_NAME:
+            return "the host would be a public second name"
+        case PlainObjection.MANY_LOGINS:
+            return f"more than {MOST_LOGINS} hosts were to lose their login in one run"
+        case PlainObjection.SHARED_POLICY:
+            return "a shared policy in Pangolin decides who gets in"
+        case PlainObjection.LOSES_OTHER_LOGIN:
+            return "the host would lose a login other than SSO"
+        case PlainObjection.OPENS_PRIVATE_HOST:
+            return "the private host would be on the internet without a login"
+        case PlainObjection.RULES_ADMIT_STRANGERS:
+            return "the new rules would leave the host open to strangers"
+        case PlainObjection.SSO_OFF_IS_NO_EDIT:
+            return f'{SSO}: "false" counts only as a new value on an existing object of the owner'
+        case PlainObjection.SSO_NOT_OFF:
+            return f'no annotation sets {SSO} to "false"'
+        case PlainObjection.BLOCK_NOT_OFF:
+            return f'the owner has not changed {BLOCK} from "true" to "false"'
+        case PlainObjection.NOT_EDITED:
+            return "the owner has not added or changed an annotation for each widening of the host"
+        case PlainObjection.OTHER_SOURCE_CHANGED:
+            return (
+                "another Ingress, route or Gateway of the host has changed its access, or has gone"
+            )
+        case PlainObjection.LOGIN_REQUIRED:
+            return f"{PREFIX}{REQUIRE_LOGIN} still asks for a login"
+        case PlainObjection.REQUIREMENT_DELETED:
+            return f'{PREFIX}{REQUIRE_LOGIN} was deleted, and not set to "false"'
+        case AmbiguousPathRule(rule):
+            return f"pic cannot tell which requests {rule} matches"
+        case BroadAllowRule(rule):
+            if rule.concerns_everyone:
+                return f"{rule} lets about everyone skip the login"
+            return f"{rule} lets strangers skip the login, unlike {rule.behind_login}"
+        case IneffectiveRule(rule, allow):
+            return f"{rule} would have no effect below {allow}"
+        case SeemingRestriction(rule):
+            return (
+                f"{rule} looks like a restriction, but only a list of addresses that ends with"
+                " deny cidr 0.0.0.0/0 and deny cidr ::/0 keeps strangers out"
+            )
+        case UnappliedProtection(source, protection):
+            shown = replace(protection, key=protection.key[:MOST_SHOWN])
+            return f"{source.title} may ask for protection with {shown}"
+        case _:
+            assert_never(objection)
