@@ -8,6 +8,7 @@ opening: an acknowledgement is cheaper than an open host.
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from itertools import combinations, takewhile
 
 from pic.model.access_control.access import ALLOW, DENY, OPENNESS, PASS, AccessRule
@@ -15,10 +16,33 @@ from pic.model.access_control.access import ALLOW, DENY, OPENNESS, PASS, AccessR
 Rules = tuple[AccessRule, ...]
 
 
-def find_openings(old: Rules, new: Rules, *, has_login: bool) -> Iterator[str]:
-    """Yield each difference by which a visitor may get further, such as `deny path /x removed`.
+@dataclass(frozen=True, slots=True)
+class RuleAdded:
+    """A list has a new rule. Each edit has its rules as `AccessRule.written` spells them."""
 
-    Digests are made of these phrases, so they must stay.
+    rule: str
+
+
+@dataclass(frozen=True, slots=True)
+class RuleRemoved:
+    """A list has lost a rule."""
+
+    rule: str
+
+
+@dataclass(frozen=True, slots=True)
+class RuleMoved:
+    """A rule has moved ahead of a stricter one."""
+
+    rule: str
+    overtaken: str
+
+
+RuleEdit = RuleAdded | RuleRemoved | RuleMoved
+
+
+def find_openings(old: Rules, new: Rules, *, has_login: bool) -> Iterator[RuleEdit]:
+    """Yield each edit by which a visitor may get further, such as the removal of a `deny`.
 
     Args:
         old: The rules before.
@@ -37,18 +61,18 @@ def find_openings(old: Rules, new: Rules, *, has_login: bool) -> Iterator[str]:
         if is_new and kept_someone_out:
             kept_below = [later for later in new[position + 1 :] if later in old]
             if _may_open_if_added(rule, kept_below):
-                yield f"{rule.written} added"
-    yield from _describe_opening_removals(old, new)
-    yield from _describe_opening_swaps(old, new)
+                yield RuleAdded(rule.written)
+    yield from _find_opening_removals(old, new)
+    yield from _find_opening_swaps(old, new)
 
 
-def _describe_opening_removals(old: Rules, new: Rules) -> Iterator[str]:
-    """Yield a phrase for each removed rule without which a visitor may get further."""
+def _find_opening_removals(old: Rules, new: Rules) -> Iterator[RuleEdit]:
+    """Yield an edit for each removed rule without which a visitor may get further."""
     for position, rule in enumerate(old):
         if rule not in new:
             kept_below = [later for later in old[position + 1 :] if later in new]
             if _may_open_if_removed(rule, kept_below):
-                yield f"{rule.written} removed"
+                yield RuleRemoved(rule.written)
 
 
 def _select_leading_allows(rules: Rules) -> Rules:
@@ -86,10 +110,10 @@ def _is_more_open(rule: AccessRule, other: AccessRule) -> bool:
     return OPENNESS.index(rule.action) > OPENNESS.index(other.action)
 
 
-def _describe_opening_swaps(old: Rules, new: Rules) -> Iterator[str]:
-    """Yield a phrase for each kept rule that has moved ahead of a stricter kept rule."""
+def _find_opening_swaps(old: Rules, new: Rules) -> Iterator[RuleEdit]:
+    """Yield an edit for each kept rule that has moved ahead of a stricter kept rule."""
     kept = [(rule, old.index(rule)) for rule in new if rule in old]
     for (first, first_was_at), (second, second_was_at) in combinations(kept, 2):
         is_swapped = first_was_at > second_was_at
         if is_swapped and _is_more_open(first, second):
-            yield f"{first.written} before {second.written}"
+            yield RuleMoved(first.written, second.written)

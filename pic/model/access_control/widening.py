@@ -7,10 +7,12 @@ No other code decides whether a change opens a host. No I/O.
 """
 
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
+from enum import Enum
+from typing import assert_never
 
+from pic.model import formats
 from pic.model.access_control import rule_lists, rule_proof
-from pic.model.access_control.access import CREDENTIALS
 from pic.model.access_control.policy import (
     LOGINS,
     SECRETS,
@@ -19,13 +21,40 @@ from pic.model.access_control.policy import (
     Part,
     drop_origin_rules,
 )
+from pic.model.access_control.rule_lists import RuleAdded, RuleEdit, RuleMoved, RuleRemoved
 
-# Values of `Widening.token`. Digests are made of such tokens, so no token may ever change.
-LOGIN = "login"
-BLOCK = "access block"
-SSO_ADDED = "sso added"
-_LIST_NOUNS = {Part.ROLES: "role", Part.USERS: "user", Part.EMAILS: "email"}
+_LISTS = (Part.ROLES, Part.USERS, Part.EMAILS)
 _LOGIN_UNREAD = "that is so only if the host had a login from the dashboard, which pic has not read"
+
+
+class Lifted(Enum):
+    """A protection that ends as a whole. Each value is its token."""
+
+    LOGIN = formats.LOGIN
+    BLOCK = formats.BLOCK
+    PRIVATE = formats.NO_LONGER_PRIVATE
+    DISABLED = formats.ENABLED_AGAIN
+    CERTIFICATE = formats.CERTIFICATE_DROPPED
+    UNREAD_RULES = formats.UNREAD_RULES_REMOVED
+
+
+@dataclass(frozen=True, slots=True)
+class WayInAdded:
+    """There is a new way past the login. `member` names it if it is a role, user or address."""
+
+    member: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class CredentialReplaced:
+    """A credential from a Secret replaces one that someone else has set."""
+
+
+@dataclass(frozen=True, slots=True)
+class PolicyDetached:
+    """The login and the rules no longer come from a shared policy."""
+
+    policy_id: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,15 +63,45 @@ class Widening:
 
     Attributes:
         part: The part that changes. The end of the last login method counts as a change of `sso`.
-        token: Names the change in a digest, such as `role Devs added`.
+        edit: How that part changes.
         remark: A further explanation for the reader; no digest has it.
-        way_in: The login method or the member alone, such as `role Devs`; empty for other parts.
     """
 
     part: Part
-    token: str
+    edit: Lifted | WayInAdded | CredentialReplaced | PolicyDetached | RuleEdit
     remark: str = ""
-    way_in: str = field(default="", compare=False)
+
+    @property
+    def ends_login(self) -> bool:
+        """Whether the host loses its last login method."""
+        return self.edit is Lifted.LOGIN
+
+    @property
+    def ends_login_or_block(self) -> bool:
+        """Whether the host loses its last login method or its block."""
+        return self.edit in (Lifted.LOGIN, Lifted.BLOCK)
+
+    @property
+    def token(self) -> str:
+        """The name of the widening in a digest, such as `role Devs added`."""
+        match self.edit:
+            case Lifted():
+                token = self.edit.value
+            case WayInAdded(member):
+                token = formats.format_addition(formats.format_way_in(self.part, member))
+            case CredentialReplaced():
+                token = formats.format_replaced_credential(self.part)
+            case PolicyDetached(policy_id):
+                token = formats.format_detached_policy(policy_id)
+            case RuleAdded(rule):
+                token = formats.format_addition(rule)
+            case RuleRemoved(rule):
+                token = formats.format_rule_removal(rule)
+            case RuleMoved(rule, overtaken):
+                token = formats.format_rule_swap(rule, overtaken)
+            case _:
+                assert_never(self.edit)
+        return token
 
     def __str__(self) -> str:
         return f"{self.token} ({self.remark})" if self.remark else self.token
@@ -75,7 +134,7 @@ def find_widenings_to_approve(before: AccessPolicy, wanted: AccessPolicy) -> lis
 
 def _is_allowed(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> bool:
     """Say whether pic deploys a widening without an approval."""
-    if widening.token == SSO_ADDED:
+    if widening.part is Part.SSO and isinstance(widening.edit, WayInAdded):
         return _may_add_sso(widening, before, wanted)
     return widening.part is Part.RULES and _makes_public_host_private(before, wanted)
 
@@ -110,17 +169,17 @@ def _makes_public_host_private(before: AccessPolicy, wanted: AccessPolicy) -> bo
 def _find_lifted_barriers(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
     """Yield each protection of the whole host that ends, such as its block or its last login."""
     if before.has_login and not after.has_login:
-        yield Widening(Part.SSO, LOGIN)
+        yield Widening(Part.SSO, Lifted.LOGIN)
     if before.blocked and not after.blocked:
-        yield Widening(Part.BLOCKED, BLOCK)
+        yield Widening(Part.BLOCKED, Lifted.BLOCK)
     if before.private and not after.private:
-        yield Widening(Part.PRIVATE, "no longer private")
+        yield Widening(Part.PRIVATE, Lifted.PRIVATE)
     if after.enabled and not before.enabled:
-        yield Widening(Part.ENABLED, "enabled again")
+        yield Widening(Part.ENABLED, Lifted.DISABLED)
     if before.certificate and not after.certificate:
-        yield Widening(Part.CERTIFICATE, "client certificate no longer needed")
+        yield Widening(Part.CERTIFICATE, Lifted.CERTIFICATE)
     if before.shared and before.shared != after.shared:
-        yield Widening(Part.SHARED, f"shared policy {before.shared} detached")
+        yield Widening(Part.SHARED, PolicyDetached(before.shared))
 
 
 def _find_added_logins(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
@@ -129,31 +188,25 @@ def _find_added_logins(before: AccessPolicy, after: AccessPolicy) -> Iterator[Wi
         return  # Whoever passes the new login also got in without one.
     for credential, stamp in after.credentials.items():
         if credential not in before.credentials:
-            yield Widening(
-                credential, f"{CREDENTIALS[credential]} added", way_in=CREDENTIALS[credential]
-            )
+            yield Widening(credential, WayInAdded())
         elif stamp and not before.credentials[credential]:
-            yield Widening(
-                credential,
-                f"{CREDENTIALS[credential]} replaced",
-                remark="pic did not set the old one",
-            )
+            yield Widening(credential, CredentialReplaced(), remark="pic did not set the old one")
     if after.sso and not before.sso:
         why_unread = after.get_unread_reason(Part.ROLES) or after.get_unread_reason(Part.USERS)
-        yield Widening(Part.SSO, SSO_ADDED, remark=why_unread, way_in="sso")
+        yield Widening(Part.SSO, WayInAdded(), remark=why_unread)
     yield from _find_added_members(before, after)
 
 
 def _find_added_members(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
     """Yield each new role, user and whitelisted address, and any growth of links or clients."""
-    for part, noun in _LIST_NOUNS.items():
+    for part in _LISTS:
         admitted_before = _list_admitted(before, part)
         for value in _list_admitted(after, part):
             if not is_admitted(value, admitted_before):
-                yield Widening(part, f"{noun} {value} added", way_in=f"{noun} {value}")
-    for part, noun in ((Part.LINKS, "share link"), (Part.CLIENTS, "machine client")):
+                yield Widening(part, WayInAdded(value))
+    for part in (Part.LINKS, Part.CLIENTS):
         if getattr(after, part) > getattr(before, part):
-            yield Widening(part, f"{noun} added")
+            yield Widening(part, WayInAdded())
 
 
 def _list_admitted(policy: AccessPolicy, part: Part) -> list[str]:
@@ -180,19 +233,19 @@ def _find_opened_rules(before: AccessPolicy, after: AccessPolicy) -> Iterator[Wi
     """
     why_unread = before.get_unread_reason(Part.RULES)
     if why_unread and not after.get_unread_reason(Part.RULES):
-        yield Widening(Part.RULES, "unread rules removed", remark=why_unread)
+        yield Widening(Part.RULES, Lifted.UNREAD_RULES, remark=why_unread)
         return
     old, new = before.rules, after.rules
-    phrases = list(rule_lists.find_openings(old, new, has_login=before.has_login))
-    if not phrases or rule_proof.admits_no_more(old, new, may_have_login=True):
+    edits = list(rule_lists.find_openings(old, new, has_login=before.has_login))
+    if not edits or rule_proof.admits_no_more(old, new, may_have_login=True):
         return
     remark = _describe_ambiguous_rule(old, new)
     if not before.has_login and rule_proof.admits_no_more(old, new, may_have_login=False):
         if before.was_read_without_login:
             return
         remark = _LOGIN_UNREAD
-    for phrase in phrases:
-        yield Widening(Part.RULES, phrase, remark)
+    for edit in edits:
+        yield Widening(Part.RULES, edit, remark)
 
 
 def _describe_ambiguous_rule(old: rule_lists.Rules, new: rule_lists.Rules) -> str:
@@ -239,7 +292,7 @@ def _intersect_logins(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolic
     """
     widened_parts = {widening.part for widening in _find_added_logins(before, wanted)}
     kept = wanted.with_parts_from(before, widened_parts.intersection((Part.SSO, *SECRETS)))
-    for part in widened_parts.intersection(_LIST_NOUNS):
+    for part in widened_parts.intersection(_LISTS):
         was_in_force = before.emails is not None if part is Part.EMAILS else before.sso
         common = _list_admitted_by_both(before, wanted, part)
         if was_in_force and common != getattr(before, part):

@@ -15,7 +15,6 @@ from pic.core import wording
 from pic.model import names
 from pic.model.access_control.policy import MEMBERS, OPEN, SECRETS, AccessPolicy, Part
 from pic.model.access_control.widening import (
-    LOGIN,
     Widening,
     find_widenings,
     find_widenings_to_approve,
@@ -111,7 +110,7 @@ class _Edit:
         """Say whether an owner has edited the annotation that asks for a widening."""
         if not self.is_by_owner:
             return False
-        if widening.token == LOGIN:
+        if widening.ends_login:
             return self.switches_off(SSO)
         if widening.part is Part.BLOCKED:
             return self.switches_off(BLOCK) and (self.old or {}).get(BLOCK) == ON
@@ -207,7 +206,7 @@ class ExplicitEdits:
         for widening in found:
             objection = plain_meaning.find_excess(widening, before, wanted)
             objection = objection or _find_accident(widening, edits)
-            if objection is None and widening.token == LOGIN:
+            if objection is None and widening.ends_login:
                 objection = self._find_wish(host.planned, wanted, edits)
             if objection:
                 return objection
@@ -387,9 +386,9 @@ def _find_accident(widening: Widening, edits: Sequence[_Edit]) -> Objection | No
     """Return why a widening may be an accident; None if only a deliberate edit has caused it."""
     others = [edit for edit in edits if not edit.asks_for(widening)]
     if len(others) == len(edits):
-        if widening.token == LOGIN and any(edit.new.get(SSO) == OFF for edit in edits):
+        if widening.ends_login and any(edit.new.get(SSO) == OFF for edit in edits):
             return PlainObjection.SSO_OFF_IS_NO_EDIT
-        if widening.token == LOGIN:
+        if widening.ends_login:
             return PlainObjection.SSO_NOT_OFF
         if widening.part is Part.BLOCKED:
             return PlainObjection.BLOCK_NOT_OFF

@@ -8,7 +8,7 @@ from pic.model.access_control.coverage import is_open, measure_coverage
 from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
 from pic.model.access_control.rule_lists import Rules
 from pic.model.access_control.shadowed_rules import find_newly_shadowed_rules
-from pic.model.access_control.widening import LOGIN, Widening
+from pic.model.access_control.widening import Widening
 from pic.planning.guard.objections import (
     AmbiguousPathRule,
     BroadAllowRule,
@@ -26,13 +26,13 @@ def find_excess(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) 
     # Under a shared policy, pic writes nothing but the block.
     if before.shared and widening.part is not Part.BLOCKED:
         return PlainObjection.SHARED_POLICY
-    adds_sso = widening.part is Part.SSO and widening.token != LOGIN
+    adds_sso = widening.part is Part.SSO and not widening.ends_login
     if before.get_unread_reason(widening.part) or (
         adds_sso and any(map(wanted.get_unread_reason, MEMBERS))
     ):
         return PlainObjection.UNREAD_ACCESS
     has_only_sso = before.sso and not before.credentials and before.emails is None
-    if widening.token == LOGIN and not has_only_sso:
+    if widening.ends_login and not has_only_sso:
         return PlainObjection.LOSES_OTHER_LOGIN
     served = replace(wanted, blocked=False, enabled=True)
     if widening.part is Part.PRIVATE and (is_open(served) or not wanted.has_login):

@@ -24,13 +24,13 @@ from pic.model.access_control.policy import (
     Part,
     opens_host,
 )
+from pic.model.access_control.rule_lists import RuleAdded, RuleRemoved
 from pic.model.access_control.widening import (
-    BLOCK,
-    LOGIN,
     Widening,
     find_widenings_to_approve,
     restrict_policy,
 )
+from pic.model.formats import BLOCK, LOGIN
 from pic.model.ingress import UNLISTED, Ingress, Key
 from pic.model.names import GATEWAY, INGRESS
 from pic.model.notices import Notice, Reason, Ref, Verdict
@@ -476,11 +476,15 @@ def _describe_rule_sides(found: Sequence[Widening]) -> tuple[str, ...]:
     # A run may narrow the whole list between a review and its approval, but not these rules.
     before, after = [], []
     for widening in found:
-        rule, _, edit = widening.token.rpartition(" ")
-        if edit not in ("added", "removed"):
-            return ()
-        before.append(f"without {rule}" if edit == "added" else f"with {rule}")
-        after.append(f"with {rule}" if edit == "added" else f"without {rule}")
+        match widening.edit:
+            case RuleAdded(rule):
+                before.append(f"without {rule}")
+                after.append(f"with {rule}")
+            case RuleRemoved(rule):
+                before.append(f"with {rule}")
+                after.append(f"without {rule}")
+            case _:
+                return ()
     return f"rules {', '.join(before)}", f"rules {', '.join(after)}"
 
 
@@ -537,7 +541,7 @@ def report_auto_approved(
     """Name each widening that a run deploys because `pic:autoApprove` has approved it."""
     for host, found in _list_deployed_widenings(approved, declared):
         phrases = [
-            f"{widening.token} removed" if widening.token in (LOGIN, BLOCK) else widening.token
+            f"{widening.token} removed" if widening.ends_login_or_block else widening.token
             for widening in found
         ]
         message = (

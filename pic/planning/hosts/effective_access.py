@@ -3,20 +3,16 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pic.model import formats
 from pic.model.access_control.access import DENY, AccessRule
 from pic.model.access_control.policy import OPEN, AccessPolicy, Part
 from pic.model.access_control.rule_lists import Rules
 from pic.model.access_control.widening import (
-    BLOCK,
-    LOGIN,
     find_widenings,
     find_widenings_to_approve,
 )
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
-
-# The names of these losses in the JSON of a review, and so in the digest of a whole run.
-_JSON_NAMES = {LOGIN: "sso", BLOCK: "blockAccess"}
 
 
 def compute_live_policy(live: LiveResource) -> AccessPolicy:
@@ -213,5 +209,5 @@ def list_lost_protections(resource: Resource, objects: Sequence[LiveResource]) -
         )
     )
     yield from dict.fromkeys(
-        _JSON_NAMES.get(widening.token, widening.token) for widening in widenings
+        formats.LOSSES_OF_RUN.get(widening.token, widening.token) for widening in widenings
     )

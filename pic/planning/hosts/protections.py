@@ -2,24 +2,25 @@
 
 from dataclasses import replace
 
+from pic.model import formats
 from pic.model.access_control.policy import AccessLevel, AccessPolicy, drop_origin_rules
 from pic.model.access_control.secrets import Stamp
-from pic.model.access_control.widening import BLOCK, LOGIN
 
-_LEVEL_LABELS = {
-    AccessLevel.PUBLIC: "",
-    AccessLevel.RULES_ONLY: AccessLevel.RULES_ONLY.value,
-    AccessLevel.PRIVATE: "private",
+# Every other level counts as a login.
+_PROTECTIONS = {
+    AccessLevel.PUBLIC: None,
+    AccessLevel.RULES_ONLY: formats.RULES_ONLY,
+    AccessLevel.PRIVATE: formats.PRIVATE,
 }
 
 
 def format_digest_token(policy: AccessPolicy) -> str:
-    """Return the text for a policy in a digest. It must never change.
+    """Return the login and the block of a policy for a digest, whatever its rules are.
 
     Examples are "public", "private", "login", "access block" and "login and access block".
     """
-    login = "private" if policy.private else LOGIN
-    return _describe_with_block(login if policy.has_login else "", policy)
+    login = formats.PRIVATE if policy.private else formats.LOGIN
+    return formats.format_access(login if policy.has_login else None, is_blocked=policy.blocked)
 
 
 def serialise_policy(policy: AccessPolicy) -> list[object]:
@@ -37,19 +38,14 @@ def describe_policy(policy: AccessPolicy) -> str:
     """Return the text for a policy in a report, such as "private" or "public"."""
     # The `level` of a blocked or disabled host says only that, and not whether it has a login.
     level = replace(policy, enabled=True, blocked=False).widest_level
-    return _describe_with_block(_LEVEL_LABELS.get(level, LOGIN), policy)
+    return formats.format_access(_PROTECTIONS.get(level, formats.LOGIN), is_blocked=policy.blocked)
 
 
 def describe_for_digest(policy: AccessPolicy) -> str:
-    """Return the text that a digest has in place of `describe_policy`. It must never change.
+    """Return the text that a digest has in place of `describe_policy`.
 
     The two differ only for a list that admits some countries or an ambiguous path, which a digest
     does not call public.
     """
     level = replace(drop_origin_rules(policy), enabled=True, blocked=False).level
-    return _describe_with_block(_LEVEL_LABELS.get(level, LOGIN), policy)
-
-
-def _describe_with_block(label: str, policy: AccessPolicy) -> str:
-    """Return `label`, with the label for a block if the policy has one; "public" for neither."""
-    return " and ".join(filter(None, (label, BLOCK if policy.blocked else ""))) or "public"
+    return formats.format_access(_PROTECTIONS.get(level, formats.LOGIN), is_blocked=policy.blocked)

@@ -3,7 +3,7 @@
 The guard judges a host that the other stack has given up: `Memory.find_entry` returns that entry.
 """
 
-from pic.model.access_control.widening import BLOCK, LOGIN, find_widenings
+from pic.model.access_control.widening import find_widenings
 from pic.model.notices import Problem, Reason
 from pic.model.register import HostEntry
 from pic.planning.hosts.claims import ClaimedHost
@@ -130,9 +130,7 @@ def _describe_double_creation(conflict: conflicts.Conflict[HostEntry]) -> str:
         f" ({describe_policy(theirs.policy)}). {conflict.resolution}"
     )
     # Say so if the copy that stays lacks the login or the block of the copy that goes.
-    if any(
-        widening.token in (LOGIN, BLOCK) for widening in find_widenings(goes.policy, stays.policy)
-    ):
+    if any(widening.ends_login_or_block for widening in find_widenings(goes.policy, stays.policy)):
         message += (
             f". The host does not have the {describe_policy(goes.policy)} that {goes.namespace}"
             f" asks for. If that is wrong, remove the host from {stays.namespace}"

@@ -7,6 +7,7 @@ depend on why the two differ, so it also finds what has got past the guard.
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from pic.model import formats
 from pic.model.access_control.access import CREDENTIALS
 from pic.model.access_control.policy import (
     LOGINS,
@@ -17,7 +18,8 @@ from pic.model.access_control.policy import (
     Part,
     is_bypassed,
 )
-from pic.model.access_control.widening import Widening, find_widenings
+from pic.model.access_control.rule_lists import RuleAdded, RuleRemoved
+from pic.model.access_control.widening import WayInAdded, Widening, find_widenings
 from pic.model.knowledge import Basis
 from pic.model.notices import Reason, Stop
 from pic.model.plan import LiveResource
@@ -176,13 +178,16 @@ def _list_extra_ways_in(expected: ExpectedAccess, actual: AccessPolicy) -> list[
 
 def _describe_way_in(widening: Widening) -> str:
     """Name a live host's extra way in, such as `role Devs` or `extra rule allow path /x`."""
-    # A token names an edit, but a rule is also extra because the annotation has dropped it.
-    rule, _, edit = widening.token.rpartition(" ")
-    if widening.part is Part.RULES and edit == "added":
-        return f"extra rule {rule}"
-    if widening.part is Part.RULES and edit == "removed":
-        return f"missing rule {rule}"
-    return widening.way_in or widening.token
+    # Nobody need have edited the host: a rule is also extra once the annotation has dropped it.
+    match widening.edit:
+        case RuleAdded(rule):
+            return f"extra rule {rule}"
+        case RuleRemoved(rule):
+            return f"missing rule {rule}"
+        case WayInAdded(member):
+            return formats.format_way_in(widening.part, member)
+        case _:
+            return widening.token
 
 
 def format_first_names(names: Sequence[str]) -> str:

@@ -7,7 +7,7 @@ a host is left as it is, and the next run judges the edit.
 
 from pic.core.json_values import Raw
 from pic.model.access_control.policy import Part
-from pic.model.access_control.widening import BLOCK, LOGIN, find_widenings
+from pic.model.access_control.widening import find_widenings
 from pic.targets.pangolin_api.provider import inputs, resource
 
 
@@ -28,6 +28,6 @@ def has_unjudged_protection(stored: Raw, refreshed: Raw, declared: Raw) -> bool:
     if find_widenings(wanted, found):
         return False
     return any(
-        widening.token in (LOGIN, BLOCK) or widening.part in (Part.ENABLED, Part.RULES)
+        widening.ends_login_or_block or widening.part in (Part.ENABLED, Part.RULES)
         for widening in find_widenings(found, wanted)
     )

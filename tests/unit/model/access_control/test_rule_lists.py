@@ -2,7 +2,9 @@
 
 import pytest
 
+from pic.model.access_control.policy import Part
 from pic.model.access_control.rule_lists import find_openings
+from pic.model.access_control.widening import Widening
 from tests.support.policies import rules
 
 A, B = "ip 10.0.0.1", "ip 10.0.0.2"
@@ -10,7 +12,8 @@ WIDE, NARROW = "cidr 10.0.0.0/8", "cidr 10.1.0.0/16"
 
 
 def found(old, new, *, has_login=True):
-    return list(find_openings(rules(*old), rules(*new), has_login=has_login))
+    edits = find_openings(rules(*old), rules(*new), has_login=has_login)
+    return [Widening(Part.RULES, edit).token for edit in edits]
 
 
 @pytest.mark.parametrize(

@@ -6,6 +6,7 @@ import pytest
 
 from pic.model.access_control.policy import OPEN, AccessPolicy, Part
 from pic.model.access_control.widening import (
+    WayInAdded,
     find_widenings,
     find_widenings_to_approve,
     restrict_policy,
@@ -81,9 +82,8 @@ def test_a_widening_shows_its_remark_and_names_its_way_in():
     [added] = find_widenings(before, replace(before, sso=True))
     [plain] = find_widenings(SSO, replace(SSO, roles=("Devs",)))
 
-    assert (str(added), added.way_in) == ("sso added (the key may not list users)", "sso")
-    assert (str(plain), plain.way_in) == ("role Devs added", "role Devs")
-    assert plain == replace(plain, way_in="")
+    assert (str(added), added.edit) == ("sso added (the key may not list users)", WayInAdded())
+    assert (str(plain), plain.edit) == ("role Devs added", WayInAdded("Devs"))
 
 
 @pytest.mark.parametrize(
