@@ -728,6 +728,11 @@ class Settings:
         return merge_capabilities(self.targets)
 
     @property
+    def given_digests(self) -> frozenset[str]:
+        """The digests in `pic:acknowledge`. The setting stays a text, as messages quote it."""
+        return frozenset(self.acknowledge.split(",")) - {""}
+
+    @property
     def has_proxies(self) -> bool:
         """Whether hosts may lead through an ingress controller or a Gateway."""
         return bool(self.controllers) or any(

@@ -33,7 +33,7 @@ class Approvals:
         self._request = request
         self._digests = digests
         self._approved_moves = desired.approved_moves
-        self._given = set(request.settings.acknowledge.split(",")) - {""}
+        self._given = set(request.settings.given_digests)
         # Planning has already used the digests that approve a move or a further owner.
         co_owner_digests = (
             by_namespace.values() for by_namespace in desired.approved_owners.values()

@@ -126,7 +126,7 @@ def is_approved(changes: Changes, settings: Settings) -> bool:
     That digest lifts each refusal that can be approved at all. The format of the releases before
     0.3.0, `earlier_digest`, counts too, so that an approval survives an upgrade.
     """
-    given = settings.acknowledge.split(",")
+    given = settings.given_digests
     return changes.digest in given or changes.earlier_digest in given
 
 

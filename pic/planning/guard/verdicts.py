@@ -149,7 +149,7 @@ class Verdicts:
         )
         plan = Plan(self._desired.resources, awaited, no_record_survives=True)
         run = compute_changes(request.snapshot, plan, request.stack, request.memory)
-        given = request.settings.acknowledge.split(",")
+        given = request.settings.given_digests
         return run.digest in given or run.earlier_digest in given
 
     def _are_dropped_by_program(self) -> bool:

@@ -304,7 +304,7 @@ def _with_one_namespace(
 
 def _is_approved(offer: MoveOffer, memory: Memory) -> bool:
     """Say whether this run was given the digest of a move."""
-    return offer.digest in memory.limits.settings.acknowledge.split(",")
+    return offer.digest in memory.limits.settings.given_digests
 
 
 def _protect_gateway_tenants(

@@ -170,8 +170,7 @@ def _check_guest_approvals(
     for guest in sorted(guests):
         claims = [claim for claim in claimed.claims if claim.ingress.namespace == guest]
         digest = _compute_guest_digest(claims, entry, memory)
-        # `acknowledge` has the digests that the user has approved.
-        if digest in memory.limits.settings.acknowledge.split(","):
+        if digest in memory.limits.settings.given_digests:
             approved_owners[guest] = digest
             continue
         remedy = Approve(digest)
