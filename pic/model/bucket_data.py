@@ -17,6 +17,7 @@ from pic.model import names
 from pic.model.access_control import access, former_names, unmanaged
 from pic.model.ports import Port
 from pic.model.register import AnyEntry, Bucket, HostEntry, ProxyEntry, RecordEntry
+from pic.model.stored_marks import format_marks
 
 HEAD = "_bucket"
 MOST_BYTES = 2**20  # of the data of a ConfigMap
@@ -169,7 +170,7 @@ def _serialise_host(entry: HostEntry) -> dict[str, object]:
         shared=" ".join(entry.shared),
         gateways=" ".join(entry.gateways),
         lastMove=last_move,
-        held=" ".join(entry.marks),
+        held=format_marks(entry.marks),
         proxy=_serialise_proxy(entry.proxy) if entry.proxy else None,
         movedFrom=entry.moved_from,
         secondNameOf=entry.second_name_of,
@@ -242,7 +243,7 @@ def _serialise_record(entry: RecordEntry) -> dict[str, object]:
         proxy=entry.proxy,
         namespace=entry.namespace,
         source=entry.source,
-        held=" ".join(entry.marks),
+        held=format_marks(entry.marks),
         since=entry.since,
         serial=entry.serial,
         gone=entry.gone,

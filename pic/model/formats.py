@@ -4,7 +4,57 @@ Never reword one. A changed text voids the approvals that users have been given,
 matches what a release has stored. A report may show a format, but no digest hashes a message.
 """
 
+import re
+
 # The marks and notes of a register's entries.
+
+INFERRED_MARK = "inferred"
+AWAITED_MARK = "awaited"
+OPTED_OUT_MARK = "opted-out"
+MANY_LOGINS_MARK = "logins"
+_NUMBER_IN_MARK = re.compile(r"\d+(?:\.\d+)?(?:e-\d+)?")
+
+# The recorded values of an annotation that is a switch. Off also stands for `visibility: public`.
+SWITCH_ON = "true"
+SWITCH_OFF = "false"
+# pic applies the switch because of another annotation, a misspelt key or an unreadable value.
+SWITCH_IMPLIED = "implied"
+
+# The keys of the notes beside a source's recorded annotations (`guard.rollbacks`).
+# This note names the annotations whose old value is no longer in force.
+REVOKED_NOTE = "(revoked)"
+# No source has asked for the host in some run, so only a rollback counts, and no other edit.
+LEFT_NOTE = "(left)"
+
+
+def format_limit_mark(verdict: str, count: int, ratio: float | None) -> str:
+    """Return the mark of a limit, such as `weakened:5` or `removed:5/0.2`."""
+    if ratio is None:
+        return f"{verdict}:{count}"
+    return f"{verdict}:{count}/{format_limit_ratio(ratio)}"
+
+
+def format_limit_ratio(ratio: float) -> str:
+    """Return the ratio in the mark of a limit, which has at most six significant digits."""
+    return f"{ratio:g}"
+
+
+def split_limit_mark(text: str) -> tuple[str | None, list[str]]:
+    """Return the verdict and the numbers of a mark. Without a colon, it has no verdict."""
+    verdict, colon, limit = text.partition(":")
+    if not colon:
+        return None, []
+    return verdict, _NUMBER_IN_MARK.findall(limit)
+
+
+def format_revoked_note(names: set[str]) -> str:
+    """Return the value of `REVOKED_NOTE`."""
+    return " ".join(sorted(names))
+
+
+def parse_revoked_note(text: str) -> list[str]:
+    """Return the names in a value of `REVOKED_NOTE`."""
+    return text.split()
 
 
 # Access and its widenings.

@@ -9,7 +9,7 @@ Times are text in RFC 3339 and UTC, as the API server writes them, so they sort 
 
 import hashlib
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import KW_ONLY, dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 from enum import StrEnum
 from functools import lru_cache
@@ -18,6 +18,7 @@ from typing import NamedTuple
 from pic.model.access_control.access import NO_ACCESS, Access, AccessRule
 from pic.model.access_control.former_names import FormerName
 from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part, make_declared_policy
+from pic.model.marks import EntryMark, FlagMark
 from pic.model.names import GATEWAY
 from pic.model.notices import Ref, make_digest
 from pic.model.ports import HostOrPort
@@ -26,14 +27,6 @@ from pic.model.published import Known
 BUCKETS = "0123456789abcdef"
 # Stands in place of a digit for the ConfigMap of `Register.known`.
 ORGANISATION = "org"
-# Flags in the field `marks` of an entry whose source has not arrived since a cluster was rebuilt.
-# `INFERRED`: pic knows the host or record only by the stack's marker in Pangolin or Pi-hole.
-# `AWAITED`: the entry is from the old cluster.
-INFERRED = "inferred"
-AWAITED = "awaited"
-# A flag in that field for a host that is public by `sso: "false"`, in spite of `pic:defaultLogin`.
-# During a hold, the field `annotations` may be outdated or empty.
-OPTED_OUT = "opted-out"
 # The annotations about access, by source and then by name (`guard.access_annotations`).
 AccessAnnotations = Mapping[str, Mapping[str, str]]
 _LATEST = datetime(9000, 1, 1, tzinfo=UTC)
@@ -167,8 +160,7 @@ class HostEntry(HostOrPort):
             such as `apps/shop@hash`.
         gateways: The Gateways that it was published through, each as `namespace/name`.
         last_move: How it came to its namespace; None once it has changed after that.
-        marks: A flag for each kind of change that a limit holds, such as `weakened:5`, and
-            `INFERRED`, `AWAITED` or `OPTED_OUT` (`guard.hold_marks`).
+        marks: The limits that have held its changes, and its flags (`guard.hold_marks`).
         proxy: None if it leads to no proxy, or a release before 0.3.0 has written the entry.
         login_by_default: Whether its login came from `pic:defaultLogin`, and not from the
             annotation `sso`. Only the message of a hold depends on it.
@@ -191,6 +183,7 @@ class HostEntry(HostOrPort):
     host: str
     namespace: str
     name: str
+    _: KW_ONLY
     source: str = ""
     tunnel: str = ""
     sso: bool = False
@@ -214,7 +207,7 @@ class HostEntry(HostOrPort):
     shared: tuple[str, ...] = ()
     gateways: tuple[str, ...] = ()
     last_move: LastMove | None = None
-    marks: tuple[str, ...] = ()
+    marks: tuple[EntryMark, ...] = ()
     proxy: ProxyEntry | None = None
     login_by_default: bool = False
     closed: str = ""
@@ -324,7 +317,7 @@ class HostEntry(HostOrPort):
         # Without a source, it does not even show whether the host is behind a Gateway.
         if not self.source and not self.serial:
             return ()
-        return () if INFERRED in self.marks else (self.namespace,)
+        return () if FlagMark.INFERRED in self.marks else (self.namespace,)
 
     @property
     def owners_text(self) -> str:
@@ -354,12 +347,13 @@ class RecordEntry:
     record: str
     ip: str
     namespace: str
+    _: KW_ONLY
     source: str = ""
     since: str = ""
     serial: int = 0
     gone: str = ""
     gone_by: GoneBy | None = None
-    marks: tuple[str, ...] = ()
+    marks: tuple[EntryMark, ...] = ()
     proxy: str = ""
 
     @property

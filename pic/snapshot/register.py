@@ -34,6 +34,7 @@ from pic.model.register import (
     RegisterStatus,
     choose_bucket,
 )
+from pic.model.stored_marks import parse_marks
 from pic.snapshot.strict import parse_list, parse_map
 
 T = TypeVar("T")
@@ -306,8 +307,8 @@ def _parse_host_entry(host: str, value: Raw, packed: object) -> Iterator[HostEnt
         host,
         namespace,
         as_str(value.get("name")) or make_usual_name(namespace, source, host),
-        source,
-        as_str(value.get("tunnel")),
+        source=source,
+        tunnel=as_str(value.get("tunnel")),
         sso=value.get("login") is True,
         block_access=value.get("block") is True,
         since=as_str(value.get("since")),
@@ -332,7 +333,7 @@ def _parse_host_entry(host: str, value: Raw, packed: object) -> Iterator[HostEnt
         gateways=_split_field(value, "gateways"),
         proxy=_parse_proxy_entry(parse_map(value, "proxy")),
         last_move=_parse_last_move(parse_map(value, "lastMove")),
-        marks=_split_field(value, "held"),
+        marks=parse_marks(as_str(value.get("held"))),
         closed=as_str(value.get("closed")),
         requires_login=value.get("requiresLogin") is True,
         reopened=value.get("reopened") is True,
@@ -395,12 +396,12 @@ def _parse_record_entries(host: str, value: Raw) -> Iterator[RecordEntry]:
                 f"{host}/{family}",
                 normalise_ip(as_str(entry.get("ip"))),
                 as_str(entry.get("namespace")),
-                as_str(entry.get("source")),
+                source=as_str(entry.get("source")),
                 since=as_str(entry.get("since")),
                 serial=as_int(entry.get("serial")) or 0,
                 gone=as_str(entry.get("gone")),
                 gone_by=_parse_gone_by(entry),
-                marks=_split_field(entry, "held"),
+                marks=parse_marks(as_str(entry.get("held"))),
                 proxy=as_str(entry.get("proxy")),
             )
 

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import NamedTuple
 
+from pic.model.marks import FlagMark
 from pic.snapshot import register
 from tests.histories.steps import COMMON_HOST, HOSTS, RECORDS, Outage, short_name
 
@@ -27,7 +28,7 @@ class _Moment(NamedTuple):
 
 def _unmarked(entry):
     """Return an entry without the mark that it gets when its bucket is stored in a new cluster."""
-    return replace(entry, marks=tuple(it for it in entry.marks if it != "awaited"))
+    return replace(entry, marks=tuple(mark for mark in entry.marks if mark is not FlagMark.AWAITED))
 
 
 class Outages:

@@ -48,7 +48,7 @@ def entry(host: str, namespace: str = "prod", source: str = "web", **more: objec
         "serial": 1,
         **more,
     }
-    return HostEntry(host, namespace, name, f"Ingress/{source}", **fields)  # type: ignore[arg-type]
+    return HostEntry(host, namespace, name, source=f"Ingress/{source}", **fields)  # type: ignore[arg-type]
 
 
 def register(

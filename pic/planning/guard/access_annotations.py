@@ -7,6 +7,7 @@ spelling of the same value is no edit.
 from collections.abc import Iterable
 
 from pic.model.access_control.access import Access
+from pic.model.formats import SWITCH_IMPLIED, SWITCH_OFF, SWITCH_ON
 from pic.model.ingress import Ingress
 from pic.model.notices import make_digest
 from pic.model.register import AccessAnnotations, hash_source
@@ -17,11 +18,6 @@ from pic.planning.sources.keys import PASSING, PREFIX, REQUIRE_LOGIN, VISIBILITY
 SSO = "sso"
 BLOCK = "block-access"
 PROVIDER = "sso-provider"
-ON = "true"
-# It also stands for `visibility: public`.
-OFF = "false"
-# pic applies the switch because of another annotation, a misspelt key or an unreadable value.
-IMPLIED = "implied"
 
 
 def summarise(sources: Iterable[Ingress]) -> AccessAnnotations:
@@ -47,11 +43,11 @@ def _summarise_switches(source: Ingress, options: IngressOptions) -> dict[str, s
     for name, is_applied in switches.items():
         written = annotations.parse_switch(source.annotations, f"{PREFIX}{name}")
         if written is Switch.OFF:
-            values[name] = OFF
+            values[name] = SWITCH_OFF
         elif is_applied:
-            values[name] = ON if written is Switch.ON else IMPLIED
+            values[name] = SWITCH_ON if written is Switch.ON else SWITCH_IMPLIED
     if f"{PREFIX}{VISIBILITY}" in source.annotations:
-        values[VISIBILITY] = ON if options.access.private else OFF
+        values[VISIBILITY] = SWITCH_ON if options.access.private else SWITCH_OFF
     return values
 
 

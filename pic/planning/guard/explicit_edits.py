@@ -21,19 +21,20 @@ from pic.model.access_control.widening import (
     is_admitted,
     restrict_policy,
 )
+from pic.model.formats import SWITCH_IMPLIED, SWITCH_OFF, SWITCH_ON
 from pic.model.ingress import Ingress
+from pic.model.marks import FlagMark
 from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import AccessAnnotations, hash_source
 from pic.planning.desired import Desired
 from pic.planning.guard import (
     access_annotations,
-    hold_marks,
     plain_meaning,
     protection_wishes,
     rollbacks,
 )
-from pic.planning.guard.access_annotations import BLOCK, IMPLIED, OFF, ON, SSO
+from pic.planning.guard.access_annotations import BLOCK, SSO
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.objections import (
     MOST_LOGINS,
@@ -80,7 +81,7 @@ class _Edit:
 
     def sets(self, name: str) -> bool:
         """Say whether an annotation is new, changed or restored, and is not switched off."""
-        if self.new.get(name) in (None, OFF, IMPLIED):
+        if self.new.get(name) in (None, SWITCH_OFF, SWITCH_IMPLIED):
             return False
         return name in self.revoked or self.new[name] != (self.old or {}).get(name)
 
@@ -92,11 +93,15 @@ class _Edit:
 
     def switches_off(self, name: str) -> bool:
         """Say whether an annotation has become false. A new source may have had that for long."""
-        return self.old is not None and self.old.get(name) != OFF and self.new.get(name) == OFF
+        return (
+            self.old is not None
+            and self.old.get(name) != SWITCH_OFF
+            and self.new.get(name) == SWITCH_OFF
+        )
 
     def deletes(self, name: str) -> bool:
         """Say whether an annotation has gone that was not switched off."""
-        return (self.old or {}).get(name, OFF) != OFF and name not in self.new
+        return (self.old or {}).get(name, SWITCH_OFF) != SWITCH_OFF and name not in self.new
 
     @property
     def may_widen_by_accident(self) -> bool:
@@ -113,7 +118,7 @@ class _Edit:
         if widening.ends_login:
             return self.switches_off(SSO)
         if widening.part is Part.BLOCKED:
-            return self.switches_off(BLOCK) and (self.old or {}).get(BLOCK) == ON
+            return self.switches_off(BLOCK) and (self.old or {}).get(BLOCK) == SWITCH_ON
         if widening.part is Part.PRIVATE:
             return self.switches_off(VISIBILITY)
         if widening.part is Part.SSO:
@@ -156,7 +161,7 @@ class ExplicitEdits:
         objections = {name: self._find_objection(name) for name in collect_subject_ids(widenings)}
         losing_login = [change.subject for change in widenings if change.ends_login]
         for host in losing_login:
-            if hold_marks.MANY_LOGINS in host.entry.marks:
+            if FlagMark.MANY_LOGINS in host.entry.marks:
                 objections[host.id] = PlainObjection.MANY_LOGINS
         counted = [host.id for host in losing_login if objections[host.id] is None]
         if len(counted) > MOST_LOGINS:
@@ -264,7 +269,7 @@ class ExplicitEdits:
             return True
         login = hand_made.find_login(live, memory)
         retried = _get_retried_annotations(host)
-        if any(values.get(SSO) in (ON, IMPLIED) for values in retried.values()):
+        if any(values.get(SSO) in (SWITCH_ON, SWITCH_IMPLIED) for values in retried.values()):
             login = replace(login, sso=False)
         if live.policy.unseen_login:
             login = replace(login, unseen_login=True)
@@ -386,7 +391,7 @@ def _find_accident(widening: Widening, edits: Sequence[_Edit]) -> Objection | No
     """Return why a widening may be an accident; None if only a deliberate edit has caused it."""
     others = [edit for edit in edits if not edit.asks_for(widening)]
     if len(others) == len(edits):
-        if widening.ends_login and any(edit.new.get(SSO) == OFF for edit in edits):
+        if widening.ends_login and any(edit.new.get(SSO) == SWITCH_OFF for edit in edits):
             return PlainObjection.SSO_OFF_IS_NO_EDIT
         if widening.ends_login:
             return PlainObjection.SSO_NOT_OFF

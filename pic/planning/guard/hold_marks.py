@@ -2,7 +2,7 @@
 
 A limit counts the changes of one run. Without a mark, the approval of one change, or a few new
 hosts, would bring the others under the limit. A mark has the verdict and the setting of its limit,
-such as `weakened:5`, so that it ends when someone raises that setting.
+so that it ends when someone raises that setting.
 
 The mark `MANY_LOGINS` is for the fixed limit of `pic:autoApprove` on hosts that lose their login.
 
@@ -11,11 +11,12 @@ guess. Once pic has declared it, the register and the state have it, and would o
 guess a fact.
 """
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
+from typing import assert_never
 
+from pic.model.marks import EntryMark, FlagMark, LimitMark
 from pic.model.notices import Verdict
-from pic.model.register import AWAITED, INFERRED, OPTED_OUT
+from pic.model.stored_marks import round_ratio, sort_marks
 from pic.planning.desired import Desired
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.objections import (
@@ -28,32 +29,27 @@ from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import AutoApprove, Settings, Tenants
 
-MANY_LOGINS = "logins"
-_NUMBER = re.compile(r"\d+(?:\.\d+)?(?:e-\d+)?")
-
 
 def is_marked(change: GuardedChange, memory: Memory) -> bool:
     """Say whether an earlier run held the same kind of change of this subject.
 
-    That run left a mark such as `weakened:5`, the verdict and its limit, in the entry's `held`. The
-    mark keeps the change held even in a run that is within the limit, until someone raises the
+    Its mark keeps the change held even in a run that is within the limit, until someone raises the
     limit.
     """
     name = change.subject.id
     register = memory.register
     entry = register.hosts.get(name) or register.records.get(name)
-    current_mark = _format_mark(change.verdict, memory.limits.settings)
-    if entry is None or not current_mark:
+    current_mark = _make_limit_mark(change.verdict, memory.limits.settings)
+    if entry is None or current_mark is None:
         return False
-    old_marks = (mark for mark in entry.marks if mark.startswith(f"{change.verdict}:"))
-    return any(not _is_limit_raised(old_mark, current_mark) for old_mark in old_marks)
+    return any(_still_holds(mark, current_mark) for mark in entry.marks)
 
 
-def _is_limit_raised(old_mark: str, new_mark: str) -> bool:
-    """Say whether any number of a limit has grown, as from `removed:5/0.2` to `removed:5/0.5`."""
-    old_numbers = map(float, _NUMBER.findall(old_mark))
-    new_numbers = map(float, _NUMBER.findall(new_mark))
-    return any(new > old for old, new in zip(old_numbers, new_numbers, strict=False))
+def _still_holds(mark: EntryMark, current: LimitMark) -> bool:
+    """Say whether a mark is for the same verdict as `current`, and no number has grown since."""
+    if isinstance(mark, FlagMark) or mark.verdict is not current.verdict:
+        return False
+    return all(new <= old for old, new in zip(mark.numbers, current.numbers, strict=False))
 
 
 def compute_next_marks(
@@ -62,39 +58,38 @@ def compute_next_marks(
     builder: PlanBuilder,
     hosts: HostSubjects,
     records: RecordSubjects,
-) -> dict[str, tuple[str, ...]]:
+) -> dict[str, tuple[EntryMark, ...]]:
     """Return the marks that hosts and DNS records have after a run, by host or record id.
 
-    A mark, such as `weakened:5`, is stored in a register entry and keeps a change held in later
-    runs. Old marks stay until the subject is deployed as its sources ask. Each change that a limit
-    holds adds a mark, unless it only waits for earlier removals to leave `pic:removalWindow`.
+    Old marks stay until the subject is deployed as its sources ask. Each change that a limit holds
+    adds a mark, unless it only waits for earlier removals to leave `pic:removalWindow`.
     """
     register = request.memory.register
-    marks: dict[str, set[str]] = {}
+    marks: dict[str, set[EntryMark]] = {}
     for entries in (register.hosts, register.records):
         for name, entry in entries.items():
-            # `entry.held` has the marks of the entry. `INFERRED` is decided anew below.
+            # `INFERRED` is decided anew below.
             if entry.marks and not _follows_sources(name, builder):
-                marks[name] = set(entry.marks) - {INFERRED}
+                marks[name] = set(entry.marks) - {FlagMark.INFERRED}
     for change in held:
-        mark = _format_mark(change.verdict, request.settings)
+        mark = _make_limit_mark(change.verdict, request.settings)
         # No limit holds a change at a proxy, which has `tokens`, or the deletion of a closed host.
         if mark and not (change.passes_in_time or change.tokens or change.closes):
             marks.setdefault(change.subject.id, set()).add(mark)
         if _exceeds_login_limit(change, request.settings):
-            marks.setdefault(change.subject.id, set()).add(MANY_LOGINS)
+            marks.setdefault(change.subject.id, set()).add(FlagMark.MANY_LOGINS)
     for name in _find_inferred_ids(builder, hosts, records):
-        marks.setdefault(name, set()).add(INFERRED)
-    return {name: tuple(sorted(marks[name])) for name in marks}
+        marks.setdefault(name, set()).add(FlagMark.INFERRED)
+    return {name: sort_marks(marks[name]) for name in marks}
 
 
 def with_opt_outs(
-    marks: Mapping[str, tuple[str, ...]],
+    marks: Mapping[str, tuple[EntryMark, ...]],
     held: Sequence[GuardedChange],
     builder: PlanBuilder,
     desired: Desired,
     memory: Memory,
-) -> dict[str, tuple[str, ...]]:
+) -> dict[str, tuple[EntryMark, ...]]:
     """Return the marks, with `OPTED_OUT` where the recorded annotations may not show an opt-out.
 
     That is so during a hold, and while a login from the dashboard delays the default login.
@@ -109,7 +104,7 @@ def with_opt_outs(
             entry = memory.register.hosts.get(name)
             needs_mark = bool(entry and logins.has_opted_out(entry) and resource.policy.has_login)
         if needs_mark and not resource.spec.policy.has_login:
-            completed[name] = tuple(sorted({*marks.get(name, ()), OPTED_OUT}))
+            completed[name] = sort_marks((*marks.get(name, ()), FlagMark.OPTED_OUT))
     return completed
 
 
@@ -117,7 +112,10 @@ def _exceeds_login_limit(held: GuardedChange, settings: Settings) -> bool:
     """Say whether the limit of `pic:autoApprove` holds the loss of a login, or has held it."""
     if not held.ends_login or held.objection is not PlainObjection.MANY_LOGINS:
         return False
-    return settings.auto_approve is AutoApprove.EXPLICIT or MANY_LOGINS in held.subject.entry.marks
+    return (
+        settings.auto_approve is AutoApprove.EXPLICIT
+        or FlagMark.MANY_LOGINS in held.subject.entry.marks
+    )
 
 
 def _find_inferred_ids(
@@ -138,33 +136,39 @@ def _find_inferred_ids(
         *(records.find_live(name) for name, record in builder.records.items() if not record.owners),
     )
     for subject in without_source:
-        if subject and subject.is_awaited and AWAITED not in subject.entry.marks:
+        if subject and subject.is_awaited and FlagMark.AWAITED not in subject.entry.marks:
             yield subject.id
 
 
 def _follows_sources(name: str, builder: PlanBuilder) -> bool:
     """Say whether a run declares a host or record as its sources ask, so old marks can end.
 
-    Sources are the Ingresses or routes that ask for it. `held` means that it keeps its live form.
+    Sources are the Ingresses or routes that ask for it. `kept` means that it keeps its live form.
     """
     declared = builder.resources.get(name) or builder.records.get(name)
     return declared is not None and not declared.kept
 
 
-def _format_mark(verdict: Verdict, settings: Settings) -> str:
-    """Return the mark for a held change: its verdict and its limit, such as `weakened:5`.
-
-    The result is empty if the verdict has no limit, or its limit is 0 or unset.
-    """
-    removal_limit = f"{settings.max_removals}/{settings.max_removal_ratio:g}"
-    limits = {
-        Verdict.REMOVED: removal_limit,
-        Verdict.RETARGETED: str(settings.max_retargeted),
-        Verdict.MOVED: settings.max_moves,
-        Verdict.WEAKENED: settings.max_weakened,
-    }
-    # With a single tenant, widenings have the limit of removals by default.
-    if settings.max_weakened is None and settings.tenants is Tenants.ONE:
-        limits[Verdict.WEAKENED] = removal_limit
-    limit = limits.get(verdict)
-    return f"{verdict}:{limit}" if limit else ""
+def _make_limit_mark(verdict: Verdict, settings: Settings) -> LimitMark | None:
+    """Return the mark for a held change; None if the settings give its verdict no limit."""
+    removal_limit = LimitMark(
+        verdict, settings.max_removals, round_ratio(settings.max_removal_ratio)
+    )
+    match verdict:
+        case Verdict.REMOVED:
+            return removal_limit
+        case Verdict.RETARGETED:
+            return LimitMark(verdict, settings.max_retargeted)
+        case Verdict.MOVED:
+            count = settings.max_moves
+        case Verdict.WEAKENED:
+            count = settings.max_weakened
+            # With a single tenant, widenings have the limit of removals by default.
+            if count is None and settings.tenants is Tenants.ONE:
+                return removal_limit
+        case Verdict.OUTSIDE | Verdict.SHADOWING | Verdict.SHARED:
+            return None
+        case _:
+            assert_never(verdict)
+    # A limit of 0 holds each change without a mark.
+    return LimitMark(verdict, count) if count else None

@@ -16,6 +16,7 @@ from pic.model.notices import Misplaced
 from pic.model.plan import Resource
 from pic.model.proxies import FilterKind
 from pic.planning.guard.objections import (
+    Objection,
     PlainObjection,
     SeemingRestriction,
     UnappliedProtection,
@@ -36,7 +37,7 @@ def find_wish(
     virtual_host: "VirtualHost | None",
     *,
     drops_requirement: bool,
-) -> str:
+) -> Objection | None:
     """Return a wish for protection; None if there is none. It ignores `sso`.
 
     Args:

@@ -7,15 +7,13 @@ source gets notes beside its old values. They end when the host's access is depl
 
 from collections.abc import Mapping
 
+from pic.model import formats
 from pic.model.access_control.policy import OPTIONAL, AccessPolicy, Part
+from pic.model.formats import LEFT_NOTE, REVOKED_NOTE, SWITCH_IMPLIED, SWITCH_OFF, SWITCH_ON
 from pic.model.register import AccessAnnotations
-from pic.planning.guard.access_annotations import IMPLIED, OFF, ON, PROVIDER, SSO
+from pic.planning.guard.access_annotations import PROVIDER, SSO
 from pic.planning.sources.keys import PASSING
 
-# The names of the annotations whose old value is no longer in force, separated by spaces.
-_REVOKED = "(revoked)"
-# No source has asked for the host in some run, so only a rollback counts, and no other edit.
-_LEFT = "(left)"
 # The part of a policy for each annotation that can give visitors a way in.
 _PARTS = {SSO: Part.SSO, PROVIDER: Part.SSO} | {PASSING[part]: part for part in OPTIONAL}
 
@@ -38,7 +36,7 @@ def note_revocations(
     for source, values in recorded.items():
         revoked = set(list_revoked(values))
         for name in values.keys() & _PARTS:
-            if values[name] in (OFF, IMPLIED, present.get(source, {}).get(name)):
+            if values[name] in (SWITCH_OFF, SWITCH_IMPLIED, present.get(source, {}).get(name)):
                 continue
             deployed = getattr(after, _PARTS[name])
             # An earlier release may have emptied the part without a note.
@@ -46,7 +44,7 @@ def note_revocations(
             if is_emptied or deployed != getattr(before, _PARTS[name]):
                 revoked.add(name)
         if revoked:
-            noted[source] = {**values, _REVOKED: " ".join(sorted(revoked))}
+            noted[source] = {**values, REVOKED_NOTE: formats.format_revoked_note(revoked)}
     return noted
 
 
@@ -54,22 +52,24 @@ def note_departure(recorded: AccessAnnotations) -> AccessAnnotations:
     """Return the record of a host that no source asks for; empty if there is nothing to restore."""
     if not any(map(list_revoked, recorded.values())):
         return {}
-    return {source: {**values, _LEFT: ON} for source, values in recorded.items()}
+    return {source: {**values, LEFT_NOTE: SWITCH_ON} for source, values in recorded.items()}
 
 
 def has_departed(recorded: AccessAnnotations) -> bool:
     """Say whether a record is that of a host whose removal was held."""
-    return any(_LEFT in values for values in recorded.values())
+    return any(LEFT_NOTE in values for values in recorded.values())
 
 
 def list_revoked(values: Mapping[str, str]) -> list[str]:
     """Return the annotations of one source whose recorded value is no longer in force."""
-    return values.get(_REVOKED, "").split()
+    return formats.parse_revoked_note(values.get(REVOKED_NOTE, ""))
 
 
 def without_notes(recorded: AccessAnnotations) -> AccessAnnotations:
     """Return only the annotations of a record."""
     return {
-        source: {name: value for name, value in values.items() if name not in (_REVOKED, _LEFT)}
+        source: {
+            name: value for name, value in values.items() if name not in (REVOKED_NOTE, LEFT_NOTE)
+        }
         for source, values in recorded.items()
     }

@@ -15,12 +15,13 @@ from functools import cached_property
 
 from pic.model.access_control.coverage import misses_login
 from pic.model.access_control.policy import OPEN, AccessPolicy, Part, is_address_list
+from pic.model.formats import SWITCH_IMPLIED, SWITCH_ON
 from pic.model.names import GATEWAY
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import Barrier, hash_source
 from pic.planning.desired import Desired
-from pic.planning.guard.access_annotations import IMPLIED, ON, SSO
+from pic.planning.guard.access_annotations import SSO
 from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
 from pic.planning.ownership import hand_made, moves
@@ -120,7 +121,10 @@ class SecondNames:
         entry = memory.register.hosts.get(live.host)
         if entry is None or memory.is_confirmed(live.host):
             return False
-        return any(values.get(SSO) in (ON, IMPLIED) for values in entry.former_annotations.values())
+        return any(
+            values.get(SSO) in (SWITCH_ON, SWITCH_IMPLIED)
+            for values in entry.former_annotations.values()
+        )
 
     def _has_lost_login(self, live: LiveResource) -> bool:
         """Say whether a host's login is gone and pic cannot restore it, so that pic blocks it."""

@@ -12,6 +12,7 @@ from typing import Any
 from pic.model import names
 from pic.model.access_control.access import Access
 from pic.model.access_control.policy import SECRETS, Part
+from pic.model.formats import SWITCH_OFF
 from pic.model.ingress import Ingress
 from pic.model.notices import Ref
 from pic.model.register import HostEntry, hash_source
@@ -148,7 +149,7 @@ def find_unseen_annotations(entry: HostEntry, sources: Iterable[Ingress]) -> fro
         missing &= gateways  # New sources have replaced all the old ones, as after a rename.
     seen = {pair for key in recorded.keys() & read for pair in recorded[key].items()}
     unseen = {pair for key in missing for pair in recorded[key].items()}
-    return frozenset(name for name, value in unseen - seen if value != "false")
+    return frozenset(name for name, value in unseen - seen if value != SWITCH_OFF)
 
 
 def _hash_gateway(name: str) -> str:

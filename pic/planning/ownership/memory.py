@@ -16,11 +16,10 @@ from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import OPEN
 from pic.model.access_control.widening import find_widenings
 from pic.model.ingress import Key
+from pic.model.marks import FlagMark
 from pic.model.plan import LiveResource
 from pic.model.published import Known
 from pic.model.register import (
-    AWAITED,
-    INFERRED,
     AnyEntry,
     GoneBy,
     HostEntry,
@@ -144,18 +143,18 @@ class Memory:
         if host_entry := self.register.hosts.get(name):
             # `INFERRED` says that an earlier run guessed the owner
             # from the marker.
-            return INFERRED in host_entry.marks or not host_entry.namespace
+            return FlagMark.INFERRED in host_entry.marks or not host_entry.namespace
         record_entry = self.register.records.get(name)
-        return record_entry is None or INFERRED in record_entry.marks
+        return record_entry is None or FlagMark.INFERRED in record_entry.marks
 
     def is_awaited(self, name: str) -> bool:
         """Say whether the source of a host or record may still arrive, as in a rebuilt cluster.
 
         That is so unless an entry that was stored in this cluster knows it. Either pic knows it
-        only by its marker, or `assemble_memory` has put `AWAITED` among its entry's flags, `marks`.
+        only by its marker, or `assemble_memory` has put `AWAITED` among its entry's marks.
         """
         entry = self.register.hosts.get(name) or self.register.records.get(name)
-        return self.is_inferred(name) or (entry is not None and AWAITED in entry.marks)
+        return self.is_inferred(name) or (entry is not None and FlagMark.AWAITED in entry.marks)
 
     @property
     def has_new_id(self) -> bool:

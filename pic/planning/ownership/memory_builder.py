@@ -5,10 +5,9 @@ from dataclasses import replace
 
 from pic.model import names
 from pic.model.access_control.widening import find_widenings_to_approve, restrict_policy
+from pic.model.marks import FlagMark
 from pic.model.plan import LiveResource
 from pic.model.register import (
-    AWAITED,
-    INFERRED,
     HostEntry,
     Register,
     RegisterStatus,
@@ -17,6 +16,7 @@ from pic.model.register import (
     parse_time,
 )
 from pic.model.snapshot import Snapshot
+from pic.model.stored_marks import sort_marks
 from pic.model.writes import NO_WRITES
 from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.member_ids import MemberIndex
@@ -136,12 +136,11 @@ def _with_awaited_entries(register: Register, snapshot: Snapshot) -> Register:
 def _with_awaited_flag(entry: Entry) -> Entry:
     """Return an entry with the flag `AWAITED`, which says that its source may still arrive.
 
-    The field `marks` has an entry's flags. An entry with `INFERRED`, which pic knows only by its
-    marker, counts as awaited already.
+    An entry with `INFERRED`, which pic knows only by its marker, counts as awaited already.
     """
-    if INFERRED in entry.marks:
+    if FlagMark.INFERRED in entry.marks:
         return entry
-    return replace(entry, marks=tuple(sorted({*entry.marks, AWAITED})))
+    return replace(entry, marks=sort_marks((*entry.marks, FlagMark.AWAITED)))
 
 
 def _find_records_stored_here(snapshot: Snapshot, stack_id: str) -> set[str]:
@@ -154,7 +153,9 @@ def _find_records_stored_here(snapshot: Snapshot, stack_id: str) -> set[str]:
         for name, entry in _with_awaited_entries(stored, snapshot).records.items():
             bucket = stored.buckets.get(choose_bucket(entry.host))
             is_own = bucket is not None and bucket.stack_id == stack_id
-            has_seen_source = AWAITED not in entry.marks and INFERRED not in entry.marks
+            has_seen_source = (
+                FlagMark.AWAITED not in entry.marks and FlagMark.INFERRED not in entry.marks
+            )
             if is_own and not entry.gone and has_seen_source:
                 known.add(name)
     return known

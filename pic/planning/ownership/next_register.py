@@ -15,6 +15,7 @@ from pic.model import serialise
 from pic.model.access_control import unmanaged
 from pic.model.access_control.policy import OPEN, AccessPolicy, make_declared_policy
 from pic.model.access_control.rule_lists import Rules
+from pic.model.marks import EntryMark
 from pic.model.names import GATEWAY
 from pic.model.plan import LiveResource, Plan, Record, Resource, make_record_id
 from pic.model.register import (
@@ -115,7 +116,7 @@ class RegisterBuilder:
         removed_access: The access of each live host that the run removes.
         members: The roles and users of the organisation, for their ids.
         untouched: The hosts and records whose entry stays as it is.
-        marks: The flags for the field `marks` of each entry, such as `weakened:5`, by its name.
+        marks: The marks of each entry, by its name.
         default_logins: The hosts whose login came from `pic:defaultLogin`.
         closed: The entry of each closed host, which does not follow from its declaration.
         annotations: The field of that name of each entry, by host, like `former_annotations`.
@@ -143,7 +144,7 @@ class RegisterBuilder:
     gateways: Mapping[tuple[str, str], Collection[str]] = field(default_factory=dict)
     approved_owners: Mapping[str, Collection[str]] = field(default_factory=dict)
     untouched: Collection[str] = ()
-    marks: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    marks: Mapping[str, tuple[EntryMark, ...]] = field(default_factory=dict)
     default_logins: Collection[str] = ()
     closed: Mapping[str, HostEntry] = field(default_factory=dict)
     annotations: Mapping[str, AccessAnnotations] = field(default_factory=dict)
@@ -231,7 +232,7 @@ class RegisterBuilder:
     def _with_hold_marks(self, name: str, entry: Entry) -> Entry:
         """Return an entry whose field `marks` has this run's marks for a host or record.
 
-        A mark, such as `weakened:5`, makes later runs go on holding a change that exceeded a limit.
+        A mark makes later runs go on holding a change that exceeded a limit.
         """
         marks = self.marks.get(name, ())
         return entry if marks == entry.marks else replace(entry, marks=marks)

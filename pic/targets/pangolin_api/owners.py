@@ -106,7 +106,7 @@ def _may_adopt(claim: Claim, backends: Collection[ServiceBackend]) -> bool:
 
 def _build_entry(host: str, owner: Owner) -> HostEntry:
     name = names.make_object_name(owner.namespace, owner.name, host)
-    return HostEntry(host, owner.namespace, name, owner.entry if owner.name else "")
+    return HostEntry(host, owner.namespace, name, source=owner.entry if owner.name else "")
 
 
 def find_original_host(row: PublicResource, hosts: Iterable[str]) -> str:

@@ -53,7 +53,14 @@ FULL = memories.register(
         replace(entry(B, serial=7), name="by-hand", tunnel="", since="", source="Ingress/x"),
     ],
     [
-        RecordEntry(f"{A}/A", "192.0.2.1", "prod", "Ingress/web", "2025-01-01T00:00:00Z", 2),
+        RecordEntry(
+            f"{A}/A",
+            "192.0.2.1",
+            "prod",
+            source="Ingress/web",
+            since="2025-01-01T00:00:00Z",
+            serial=2,
+        ),
         RecordEntry(f"{A}/AAAA", "2001:db8::1", "prod", gone="t", gone_by=GoneBy.KUBERNETES),
         RecordEntry("nas.lan/A", "192.0.2.2", "lab"),
     ],
@@ -125,7 +132,7 @@ def test_a_host_in_a_bucket_without_a_head_is_written_with_an_empty_head() -> No
 def test_a_host_without_optional_values_is_read_with_their_defaults() -> None:
     body = config_map({"_bucket": HEAD, A: '{"namespace":"prod","source":"Ingress/web"}'})
 
-    usual = HostEntry(A, "prod", make_object_name("prod", "web", A), "Ingress/web")
+    usual = HostEntry(A, "prod", make_object_name("prod", "web", A), source="Ingress/web")
     assert register.read([body]) == {
         "pic.prod": Register(READ, {A: usual}, {}, {DIGIT: Bucket(STACK_ID, CLUSTER, 3)})
     }

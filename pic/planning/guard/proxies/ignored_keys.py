@@ -63,8 +63,8 @@ def _find_other_routes(
                 yield resource.host, served
 
 
-def describe_ignored_keys(served: ServedObject, host: str, sources: Collection[Ref]) -> str:
-    """Return sentences on pic's annotations that have no effect on a route; "" if it has none.
+def describe_ignored_keys(served: ServedObject, host: str, sources: Collection[Ref]) -> str | None:
+    """Return sentences on pic's annotations that have no effect on a route; None without any.
 
     `sources` are the objects that ask for the host, and the route is not among them.
     """
@@ -94,7 +94,7 @@ def describe_ignored_keys(served: ServedObject, host: str, sources: Collection[R
             f"{title} opts out with {_ENABLED}, which has no effect on what visitors of {host}"
             " reach. To keep the route local, move it to another host"
         )
-    return ". ".join(sentences)
+    return ". ".join(sentences) or None
 
 
 def _describe_no_effect(keys: Sequence[str]) -> str:

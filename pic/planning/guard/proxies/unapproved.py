@@ -37,7 +37,7 @@ class ExposedItem:
     approvals: AbstractSet[str]
     cause: str
     description: str = ""
-    ignored_keys_text: str = ""
+    ignored_keys_text: str | None = None
 
     @classmethod
     def of_filter(cls, route_filter: RouteFilter) -> "ExposedItem":
@@ -123,7 +123,7 @@ class Unapproved:
             routes = " and ".join(route.description for route in self.routes)
             sentences.insert(0, f"the {self.virtual_host.proxy.noun} {exposes} {routes}")
         sentences.append(consequence)
-        sentences += [route.ignored_keys_text for route in self.routes]
+        sentences += filter(None, (route.ignored_keys_text for route in self.routes))
         return ". ".join(filter(None, sentences))
 
     def make_change(self, host: HostSubject, while_held: str) -> GuardedChange:

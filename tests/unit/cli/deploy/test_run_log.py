@@ -181,7 +181,7 @@ def test_dns_records_have_the_messages_and_fields_of_the_pi_hole_operator() -> N
     ("source", "ingress"), [("Ingress/web", "prod/web"), ("HTTPRoute/web", "HTTPRoute prod/web")]
 )
 def test_the_register_names_the_deleted_source_of_a_deleted_record(source, ingress) -> None:
-    remembered = {f"{A}/A": RecordEntry(f"{A}/A", "192.0.2.7", "prod", source)}
+    remembered = {f"{A}/A": RecordEntry(f"{A}/A", "192.0.2.7", "prod", source=source)}
     outcome = Outcome({"delete": [record_urn(f"{A}/A")]})
 
     lines = run_log.build_outcome_lines(outcome, replace(context(), remembered=remembered))

@@ -48,7 +48,7 @@ def pihole(root: Path, api: Api, engine: FakeEngine) -> Iterator[PiHole]:
     """A Pi-hole with one record of the stack, and one of someone else."""
     del engine  # It fills the cluster, which must happen before the register is replaced.
     host = next_register.make_entry_from_live(pangolin.parse_live_resource(live_object(HOST)))
-    record = RecordEntry(f"{RECORD}/A", TARGET, "prod", "Ingress/web")
+    record = RecordEntry(f"{RECORD}/A", TARGET, "prod", source="Ingress/web")
     register = memories.register([host], [record], stack_id=STACK_ID, cluster_id=CLUSTER)
     api.set_objects(REGISTER, *config_maps_of(register))
     marker = f"k8s:{CLUSTER[:8]}.{STACK_ID}"

@@ -66,7 +66,7 @@ def test_a_namespace_that_disables_its_own_hosts_keeps_nobody_from_deploying() -
     assert (places(planned), planned.held) == ({A: "prod", B: "prod"}, ())
 
 
-RECORD = RecordEntry(f"{A}/A", "192.0.2.1", "prod", "Ingress/web", serial=1, since="t")
+RECORD = RecordEntry(f"{A}/A", "192.0.2.1", "prod", source="Ingress/web", serial=1, since="t")
 RECORDS = settled(targets=PIHOLE, pihole_target_ip="192.0.2.1")
 
 

@@ -33,7 +33,7 @@ WORLD = cluster(
     register(
         [entry(host, namespace, sso=host == KEPT) for host, namespace in REMEMBERED.items()],
         [
-            RecordEntry(f"{host}/A", OLD_IP, namespace, "Ingress/web", SINCE, 1)
+            RecordEntry(f"{host}/A", OLD_IP, namespace, source="Ingress/web", since=SINCE, serial=1)
             for host, namespace in REMEMBERED.items()
         ],
     ),

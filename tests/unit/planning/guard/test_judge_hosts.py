@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pic.model.backends import Backend
+from pic.model.marks import LimitMark
 from pic.model.notices import Held, Verdict
 from pic.model.plan import Plan
 from pic.model.register import GoneBy
@@ -54,7 +55,7 @@ def test_a_held_host_gets_back_the_protection_that_a_user_has_taken_from_its_obj
     for resource in planned.resources[:6]:
         assert (resource.spec.http.sso, resource.spec.http.block_access) == (True, True)
     assert planned.register is not None
-    marked = [replace(it, marks=("removed:5/0.2",)) for it in entries]
+    marked = [replace(it, marks=(LimitMark(Verdict.REMOVED, 5, 0.2),)) for it in entries]
     assert [planned.register.hosts[host] for host in HOSTS[:6]] == marked
 
 

@@ -38,7 +38,7 @@ def requesting(*hosts: str, namespace: str = "lab", name: str = "nas") -> Ingres
 
 
 def remembered(host: str, namespace: str = "lab", **fields: object) -> RecordEntry:
-    entry = RecordEntry(f"{host}/A", IP, namespace, "Ingress/nas", SINCE, 1)
+    entry = RecordEntry(f"{host}/A", IP, namespace, source="Ingress/nas", since=SINCE, serial=1)
     return replace(entry, **fields)  # type: ignore[arg-type]
 
 

@@ -16,7 +16,7 @@ from tests.support.tenants import RECENTLY, SINCE, STACK, cluster, ingress, live
 
 A, B, IP = "a.example.com", "b.example.com", "192.0.2.1"
 # Its source is unknown, so a run that removes it as the last record is refused.
-RECORD = RecordEntry("dns.example.com/A", IP, "prod", "", SINCE, 1)
+RECORD = RecordEntry("dns.example.com/A", IP, "prod", source="", since=SINCE, serial=1)
 GONE = entry(A, sso=True, gone=RECENTLY, gone_by=GoneBy.PIC)
 
 

@@ -85,7 +85,7 @@ def test_only_the_ingress_that_had_the_annotation_is_said_to_have_lost_it(names,
 
 
 RECORD = LiveRecord("nas.lan", "192.0.2.1", ours=True)
-REMEMBERED = RecordEntry("nas.lan/A", "192.0.2.1", "prod", "Ingress/web")
+REMEMBERED = RecordEntry("nas.lan/A", "192.0.2.1", "prod", source="Ingress/web")
 
 
 def requesting(*hosts: str, **annotations: str) -> Ingress:

@@ -7,6 +7,7 @@ import pytest
 
 from pic.model.access_control.access import Access
 from pic.model.ingress import Owner
+from pic.model.marks import FlagMark
 from pic.model.names import STACK_LABEL, make_labels, make_object_name
 from pic.model.plan import LiveResource
 from pic.model.register import (
@@ -102,9 +103,9 @@ def test_where_state_and_register_know_a_host_the_protecting_value_counts() -> N
 
     assert memory.register.hosts == {
         A: entry(A, sso=True, block_access=True),
-        B: entry(B, block_access=True, marks=("awaited",)),
+        B: entry(B, block_access=True, marks=(FlagMark.AWAITED,)),
     }
-    only_in_state = replace(records[1], marks=("awaited",))
+    only_in_state = replace(records[1], marks=(FlagMark.AWAITED,))
     assert memory.register.records == {"a/A": stored.records["a/A"], "b/A": only_in_state}
     assert memory.stored == stored
     assert memory.hosts.keys() == {entry(A).key, ("prod", "other"), entry(B).key}

@@ -105,7 +105,11 @@ def test_the_first_register_has_every_host_and_record_since_now() -> None:
     assert after(begun(), [resource(wanted)], [record]) == Register(
         RegisterStatus.READ,
         {A: replace(wanted, since=NOW, serial=1)},
-        {f"{B}/A": RecordEntry(f"{B}/A", "192.0.2.1", "lab", "Ingress/nas", NOW, 1)},
+        {
+            f"{B}/A": RecordEntry(
+                f"{B}/A", "192.0.2.1", "lab", source="Ingress/nas", since=NOW, serial=1
+            )
+        },
         buckets(A, B),
     )
 
@@ -119,7 +123,7 @@ def test_a_resource_without_owner_and_tunnel_is_remembered_without_them() -> Non
 
 
 def test_a_run_that_changes_nothing_keeps_every_serial() -> None:
-    record = RecordEntry(f"{A}/A", "192.0.2.1", "prod", "Ingress/web", "t", 4)
+    record = RecordEntry(f"{A}/A", "192.0.2.1", "prod", source="Ingress/web", since="t", serial=4)
     stored = register([entry(A, serial=3)], [record])
     wanted = Record(A, "192.0.2.1", (Owner("prod", "web", "uid"),))
 
@@ -286,7 +290,7 @@ def test_a_held_host_keeps_the_tunnel_and_the_protection_that_are_live() -> None
 
 
 def test_a_held_record_without_owners_keeps_the_namespace_that_the_register_has() -> None:
-    record = RecordEntry(f"{A}/A", "192.0.2.1", "prod", "Ingress/web", "t", 2)
+    record = RecordEntry(f"{A}/A", "192.0.2.1", "prod", source="Ingress/web", since="t", serial=2)
 
     written = after(
         remembering(register((), [record])),
@@ -295,7 +299,7 @@ def test_a_held_record_without_owners_keeps_the_namespace_that_the_register_has(
 
     assert written.records == {
         record.record: record,
-        f"{B}/A": RecordEntry(f"{B}/A", "192.0.2.2", "", "", NOW, 1),
+        f"{B}/A": RecordEntry(f"{B}/A", "192.0.2.2", "", source="", since=NOW, serial=1),
     }
 
 
