@@ -85,7 +85,7 @@ def _undeployed(hosts: int, config: StackConfig) -> RawSnapshot:
     }
     if config.settings.capabilities.direct:
         sites, domains = (Site(1, "default", "default"),), (BaseDomain("d1", DOMAIN),)
-        published = Published(URL, "bench", sites, domains)
+        published = Published(URL, "bench", sites=sites, domains=domains)
         return RawSnapshot(objects, "bench", SCHEMA_API, now=NOW, published=published)
     tunnel = {"spec": {"organizationRef": {"name": "org"}}, "status": {"status": "Ready"}}
     status = {"domains": [{"baseDomain": DOMAIN, "domainId": "d1", "verified": True}]}
@@ -118,7 +118,7 @@ def _rows(plan: Plan, config: StackConfig) -> tuple[PublicResource, ...]:
             ResourceId(number),
             naming.format_nice_id(STACK, config.settings.stack_id, it.host),
             it.host,
-            it.host,
+            host=it.host,
             sso=it.spec.http.sso,
             targets=tuple(PublicBackend(target.ip, target.port, 1) for target in it.spec.targets),
             domain_id="d1",

@@ -67,7 +67,9 @@ def make(hosts: int) -> tuple[str, float]:
     read = Reading(make_snapshot(hosts // HOSTS_PER_INGRESS))
     explainer = explanation_inputs.build_explainer(gather_context(config, read, FullDecisionLog))
     start = time.perf_counter()
-    text = page.render(ExposureReport("What stack bench exposes", exposure.build_rows(explainer)))
+    text = page.render(
+        ExposureReport(title="What stack bench exposes", rows=exposure.build_rows(explainer))
+    )
     return text, time.perf_counter() - start
 
 

@@ -63,7 +63,7 @@ _BY_HAND = PublicResource(
     ResourceId(7),
     "by-hand",
     "by hand",
-    HOST,
+    host=HOST,
     sso=False,
     targets=(PublicBackend("10.0.0.1", 80, 1),),
     credentials=frozenset({"password"}),

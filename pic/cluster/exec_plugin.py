@@ -29,7 +29,7 @@ SECONDS = 120
 LOGIN_SECONDS = 600
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Plugin:
     """The `exec` of a user; `mode` is its `interactiveMode`."""
 
@@ -69,13 +69,13 @@ def parse(value: Raw) -> Plugin:
         if not is_met:
             raise make_no_access_error(f"the exec plugin of the user needs {need}")
     return Plugin(
-        command,
-        version,
-        mode,
-        require_text(value.get("installHint")),
-        value.get("provideClusterInfo") is True,
-        tuple(map(require_text, as_list(value.get("args"), "args"))),
-        variables,
+        command=command,
+        version=version,
+        mode=mode,
+        hint=require_text(value.get("installHint")),
+        wants_cluster=value.get("provideClusterInfo") is True,
+        arguments=tuple(map(require_text, as_list(value.get("args"), "args"))),
+        variables=variables,
     )
 
 

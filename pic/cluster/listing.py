@@ -76,7 +76,7 @@ PANGOLIN = BY_NAME[RESOURCE].path
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 CRD = f"{CRDS}/pangolinresources.tunnel.pangolin.io"
 IDENTITY = f"{CORE}/namespaces/kube-system"
-REGISTER = Kind(CONFIG_MAP, "", "configmaps", "to read the register")
+REGISTER = Kind(CONFIG_MAP, "", "configmaps", why="to read the register")
 INSTALL_HINT = "install the CRDs of the Pangolin operator, or check that this is the right cluster"
 
 

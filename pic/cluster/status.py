@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import KW_ONLY, dataclass, field, replace
 
 from pic.cluster import readiness
 from pic.core.json_values import MalformedError, Raw, as_map, as_str, as_str_map
@@ -60,6 +60,7 @@ class StatusRow(HostOrPort):
     host: str
     namespace: str
     name: str
+    _: KW_ONLY
     readiness: ReadyState
     phase: str = ""
     message: str = ""
@@ -162,7 +163,7 @@ def select_rows(report: StatusReport, keys: Iterable[tuple[str, str]]) -> Status
     rows = {row.key: row for row in report.rows}
     missing = "the host does not exist, or belongs to another owner"
     return sort_rows(
-        rows.get(key) or StatusRow("", *key, ReadyState.PENDING, message=missing)
+        rows.get(key) or StatusRow("", *key, readiness=ReadyState.PENDING, message=missing)
         for key in set(keys)
     )
 
@@ -193,7 +194,7 @@ def _build_unreadable_row(
     ):
         return None
     problem = HostProblem(Link.RESOURCE, ReadyState.ERROR, f"cannot be read: {error}")
-    return StatusRow("", namespace, name, ReadyState.READY).with_problems(problem)
+    return StatusRow("", namespace, name, readiness=ReadyState.READY).with_problems(problem)
 
 
 def build_object_row(live: OperatorObject, raw: Raw) -> StatusRow:
@@ -203,7 +204,12 @@ def build_object_row(live: OperatorObject, raw: Raw) -> StatusRow:
     advice = "" if live.status or live.going else "Check that the Pangolin operator is running"
     problem = HostProblem(Link.RESOURCE, ready_state, message, advice=advice)
     return StatusRow(
-        *(live.host, *live.key, ready_state, live.status, message),
+        live.host,
+        live.namespace,
+        live.name,
+        readiness=ready_state,
+        phase=live.status,
+        message=message,
         url=as_str(status.get("url")),
         binding=as_str(status.get("bindingMode")),
         access=live.policy.label,

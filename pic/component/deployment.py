@@ -132,16 +132,18 @@ class _Deployment:
             (clusters[given_object.provider], given_object.ref) for given_object in objects.objects
         )
         request = ComponentRequest(
-            past.choose_identity(f"{pulumi.get_project()}.{pulumi.get_stack()}.{self.name}"),
-            _build_raw_settings(values),
-            cluster,
-            past,
-            None if self.ingresses is None else sources,
-            objects.objects,
-            here,
-            {place: ref for place, ref in others if place != cluster},
-            pulumi.runtime.is_dry_run(),
-            self.program.outside.may_refresh(),
+            identity=past.choose_identity(
+                f"{pulumi.get_project()}.{pulumi.get_stack()}.{self.name}"
+            ),
+            values=_build_raw_settings(values),
+            cluster=cluster,
+            past=past,
+            sources=None if self.ingresses is None else sources,
+            objects=objects.objects,
+            awaited=here,
+            elsewhere={place: ref for place, ref in others if place != cluster},
+            is_preview=pulumi.runtime.is_dry_run(),
+            may_refresh=self.program.outside.may_refresh(),
         )
         async with self.program.turn:
             outputs = await children.deploy(request)

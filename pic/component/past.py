@@ -14,7 +14,7 @@ from pic.report import hosts_output
 from pic.snapshot import register
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class ComponentState:
     """The part of the stack's state that concerns one component.
 
@@ -98,7 +98,15 @@ def parse_component_state(urn: str, outputs: Raw, export: Raw | None) -> Compone
             "the state backend that this program finds does not have the stack. Set"
             " PULUMI_BACKEND_URL to the state backend that pulumi uses"
         )
-    return ComponentState(urn, outputs, record, children, state, entries, [*found.values()])
+    return ComponentState(
+        urn=urn,
+        outputs=outputs,
+        record=record,
+        children=children,
+        state=state,
+        entries=entries,
+        others=[*found.values()],
+    )
 
 
 def make_unreadable_error(reason: str) -> EngineError:

@@ -37,7 +37,7 @@ from pic.snapshot.loose import get_map
 Connect: TypeAlias = Callable[[Settings, Mapping[str, str]], Transport]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class ComponentRequest:
     """The arguments and the circumstances of one component, with its Outputs resolved.
 

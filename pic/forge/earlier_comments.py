@@ -21,7 +21,7 @@ def _upgrade_row(line: str) -> str:
     match [cell.strip() for cell in line.split("|")]:
         case ["", host, verdict, old, new, why, digest, ""] if verdict in list(Verdict):
             host, old, new, digest = map(_parse_cell, (host, old, new, digest))
-            held = Held(host, Verdict(verdict), "", old, new, "", digest)
+            held = Held(host, Verdict(verdict), "", old=old, new=new, reason="", digest=digest)
             return markup.format_row(
                 [*markdown.format_fact_cells(change_rows.build_held_row(held)), why]
             )

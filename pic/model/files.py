@@ -170,7 +170,7 @@ class Unrendered:
     cause: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class FilesRead:
     """A summary of the files of `--manifests`, as pic has read them.
 

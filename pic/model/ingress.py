@@ -6,7 +6,7 @@ exist.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import KW_ONLY, dataclass, field
 from enum import StrEnum
 from typing import NamedTuple
 
@@ -224,6 +224,7 @@ class Ingress:
     namespace: str
     name: str
     uid: str
+    _: KW_ONLY
     created: str = ""
     class_name: str = ""
     labels: Mapping[str, str] = field(default_factory=dict)
@@ -419,7 +420,8 @@ class Acceptance(NamedTuple):
     stale: bool
 
 
-class RouteRule(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class RouteRule:
     """One rule of an HTTPRoute.
 
     Attributes:
@@ -435,6 +437,7 @@ class RouteRule(NamedTuple):
     """
 
     where: str
+    _: KW_ONLY
     paths: tuple[IngressPath, ...]
     unsupported: tuple[str, ...]
     filters: tuple[str, ...]

@@ -9,7 +9,7 @@ has checked the types, and each docstring names the value that stands for an abs
 """
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import KW_ONLY, dataclass, field, replace
 from enum import StrEnum
 from operator import attrgetter
 from typing import ClassVar, Protocol
@@ -84,6 +84,7 @@ class LiveResource(HostOrPort):
     namespace: str
     name: str
     uid: str
+    _: KW_ONLY
     host: str
     labels: Mapping[str, str] = field(default_factory=dict)
     owners: tuple[Owner, ...] = ()
@@ -276,6 +277,7 @@ class Resource(HostOrPort):
     host: str
     namespace: str
     name: str
+    _: KW_ONLY
     owners: tuple[Owner, ...]
     labels: Mapping[str, str]
     spec: Spec
@@ -331,7 +333,7 @@ class Record:
         return self.host, Family.of(self.ip)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Plan:
     """The resources and records that should exist, with the notices and holds about them.
 

@@ -8,7 +8,7 @@ Pangolin's list of all resources leaves out paths and much of the protection. Fo
 """
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import KW_ONLY, dataclass, field
 from enum import IntEnum
 
 from pic.model.access_control.access import NO_ACCESS, NO_HEADERS, Access, AccessRule, HeaderNames
@@ -41,6 +41,7 @@ class Site:
     id: int
     nice_id: str
     name: str
+    _: KW_ONLY
     online: bool = True
     checks: bool = True
     wireguard: bool = False
@@ -171,6 +172,7 @@ class PublicResource(HostOrPort):
     id: ResourceId
     nice_id: str
     name: str
+    _: KW_ONLY
     host: str
     enabled: bool = True
     sso: bool | None = True
@@ -324,6 +326,7 @@ class Published:
 
     url: str = ""
     org: str = ""
+    _: KW_ONLY
     sites: tuple[Site, ...] = ()
     domains: tuple[BaseDomain, ...] = ()
     resources: tuple[PublicResource, ...] = ()

@@ -110,6 +110,7 @@ class ProxyEntry:
     """
 
     address: str
+    _: KW_ONLY
     logins: tuple[str, ...] = ()
     filters: tuple[str, ...] = ()
     public: tuple[str, ...] = ()

@@ -1,7 +1,7 @@
 """Defines the snapshot: the objects, hosts and records that one run has read. No I/O."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import KW_ONLY, dataclass, field
 
 from pic.model.access_control.secrets import Secret
 from pic.model.files import FilesRead
@@ -87,6 +87,7 @@ class Snapshot:
     """
 
     cluster_id: str = ""
+    _: KW_ONLY
     ingresses: tuple[Ingress, ...] = ()
     unreadable: tuple[Unreadable, ...] = ()
     classes: tuple[IngressClass, ...] | None = None

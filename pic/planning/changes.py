@@ -10,7 +10,7 @@ part of the changes, so that an acknowledgement covers exactly that.
 import hashlib
 import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import KW_ONLY, dataclass, field, replace
 from operator import attrgetter
 
 from pic.core import wording
@@ -139,6 +139,7 @@ class Changes:
 
     stack: str
     cluster_id: str
+    _: KW_ONLY
     live_count: int = 0
     planned_count: int = 0
     created: tuple[Resource, ...] = ()

@@ -5,7 +5,7 @@ classification, so that they agree on which hosts become public. No I/O.
 """
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import KW_ONLY, dataclass
 from enum import StrEnum
 
 from pic.model.access_control.policy import AccessLevel, opens_host
@@ -51,6 +51,7 @@ class HostChange:
 
     action: Action
     subject: Resource | LiveResource
+    _: KW_ONLY
     live: LiveResource | None
     before: AccessLevel | None
     after: AccessLevel | None = None
@@ -92,7 +93,16 @@ def classify_changes(changes: Changes) -> list[HostChange]:
         why = changes.widening_reasons.get(resource.host, "") if lost or opens else ""
         state = changes.statuses.get(resource.host, NO_STATUS).exposure
         return HostChange(
-            action, resource, live, before, after, opens, lost, why, update, state=state
+            action,
+            resource,
+            live=live,
+            before=before,
+            after=after,
+            opens=opens,
+            lost=lost,
+            why=why,
+            update=update,
+            state=state,
         )
 
     found = [classify_planned_host(Action.CREATE, resource) for resource in changes.created]
@@ -115,8 +125,8 @@ def classify_changes(changes: Changes) -> list[HostChange]:
             HostChange(
                 Action.REMOVE,
                 live,
-                live,
-                live.policy.widest_level,
+                live=live,
+                before=live.policy.widest_level,
                 why=why,
                 awaits_move=awaits_move,
             )

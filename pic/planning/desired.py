@@ -117,7 +117,7 @@ class HostNarrower(Protocol):
         """Return a host without the visitors whom its sources refuse."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Desired:
     """The resources and DNS records that should exist, with the facts that later steps need.
 
@@ -188,8 +188,8 @@ class Desired:
 
         Field by field, tuples are concatenated, and sets and mappings are united.
         """
-        both = []
+        both = {}
         for part in fields(self):
             first, second = getattr(self, part.name), getattr(other, part.name)
-            both.append(first + second if isinstance(first, tuple) else first | second)
-        return Desired(*both)
+            both[part.name] = first + second if isinstance(first, tuple) else first | second
+        return Desired(**both)

@@ -9,7 +9,7 @@ import re
 import shlex
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass, field, replace
+from dataclasses import KW_ONLY, asdict, dataclass, field, replace
 from enum import StrEnum
 
 import yaml
@@ -93,6 +93,7 @@ class Entry:
     """
 
     host: str
+    _: KW_ONLY
     name: str
     id: int
     nice_id: str

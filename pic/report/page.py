@@ -115,8 +115,8 @@ def render_review(review: Review) -> str:
     everything = review.all_sources
     rows = exposure.build_rows(explainer, everything=everything) if explainer else ()
     shown = ExposureReport(
-        f"Changes to stack {review.stack}{': refused' if review.refusals else ''}",
-        _with_possible_holds(exposure.sort_by_change(rows), review),
+        title=f"Changes to stack {review.stack}{': refused' if review.refusals else ''}",
+        rows=_with_possible_holds(exposure.sort_by_change(rows), review),
         sources=review.sources,
         footer=summary.format_footer(review),
         unread=review.changes.unread,

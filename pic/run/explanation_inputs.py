@@ -159,14 +159,14 @@ def build_explainer(context: RunContext, next_run: RunContext | None = None) -> 
     accepted_digests = {held.digest for held in (next_run or context).plan.held}
     hidden_digests = frozenset(held.digest for held in plan.held) - accepted_digests
     return Explainer(
-        snapshot,
-        context.settings,
-        plan,
-        changes,
-        log,
-        hosts,
-        errors,
-        hidden_digests,
+        snapshot=snapshot,
+        settings=context.settings,
+        plan=plan,
+        changes=changes,
+        log=log,
+        register=hosts,
+        record_errors=errors,
+        unoffered=hidden_digests,
         is_run_refused=_is_refused(next_run or context),
     )
 

@@ -143,7 +143,7 @@ def _parse_host_or_port(value: object) -> str:
         raise InvalidValueError from error
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Settings:
     """The parsed settings of a stack. `max_removals` is `pic:maxRemovals` in a stack file.
 

@@ -6,7 +6,7 @@ that a branch is confined to all come from these rows. A new kind needs a row he
 """
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import KW_ONLY, dataclass
 from functools import partial
 
 from pic.core import wording
@@ -181,6 +181,7 @@ class Kind:
     name: str
     group: str
     plural: str
+    _: KW_ONLY
     why: str
     version: str = "v1"
     namespaces: Callable[[Settings], Sequence[str]] = list_all_namespaces
@@ -260,7 +261,7 @@ KINDS = (
         INGRESS,
         NETWORKING,
         "ingresses",
-        "to find the hosts to expose",
+        why="to find the hosts to expose",
         namespaces=list_watched_namespaces,
         needed=lambda settings: settings.reads_kind(INGRESS),
         wanted=_has_proxies,
@@ -273,7 +274,7 @@ KINDS = (
         INGRESS_CLASS,
         NETWORKING,
         "ingressclasses",
-        "to find the default class",
+        why="to find the default class",
         needed=_has_default_class,
         wanted=_has_proxies,
         remedy=lambda: f'remove "" from {wording.name_setting("ingressClasses")}',
@@ -284,21 +285,21 @@ KINDS = (
         SERVICE,
         "",
         "services",
-        "to look up the ports of backends",
+        why="to look up the ports of backends",
         namespaces=list_watched_namespaces,
         remedy=lambda: f"narrow {wording.name_setting('namespaces')}",
     ),
-    _make_operator_kind(TUNNEL, PANGOLIN, "pangolintunnels", "to find the tunnels"),
+    _make_operator_kind(TUNNEL, PANGOLIN, "pangolintunnels", why="to find the tunnels"),
     # In the same namespaces as the tunnels, which refer to them.
     _make_operator_kind(
-        ORGANIZATION, PANGOLIN, "pangolinorganizations", "to find the verified domains"
+        ORGANIZATION, PANGOLIN, "pangolinorganizations", why="to find the verified domains"
     ),
     # In all namespaces: our objects remain where pic read Ingresses before pic:namespaces changed.
     Kind(
         RESOURCE,
         PANGOLIN,
         "pangolinresources",
-        "to find the objects of pic",
+        why="to find the objects of pic",
         version=VERSION,
         needed=_has_operator,
     ),
@@ -306,7 +307,7 @@ KINDS = (
         HTTP_ROUTE,
         names.GATEWAY_API,
         "httproutes",
-        "to find the hosts of routes",
+        why="to find the hosts of routes",
         needed=lambda settings: settings.reads_kind(HTTP_ROUTE),
         wanted=_has_proxies,
     ),
@@ -314,7 +315,7 @@ KINDS = (
         GATEWAY,
         names.GATEWAY_API,
         "gateways",
-        "to see which routes are attached",
+        why="to see which routes are attached",
         namespaces=list_gateway_namespaces,
         wanted=_looks_at_gateways,
         wanted_everywhere=True,
@@ -323,7 +324,7 @@ KINDS = (
         LISTENER_SET,
         names.GATEWAY_API,
         "listenersets",
-        "to find more listeners of a Gateway",
+        why="to find more listeners of a Gateway",
         wanted=_looks_at_gateways,
         namespaces=_list_listener_namespaces,
         earlier_versions=(),
@@ -332,13 +333,13 @@ KINDS = (
         GRANT,
         names.GATEWAY_API,
         "referencegrants",
-        "to see which Services of other namespaces a route may use",
+        why="to see which Services of other namespaces a route may use",
     ),
     _make_gateway_api_kind(
         GATEWAY_CLASS,
         names.GATEWAY_API,
         "gatewayclasses",
-        "to see which proxy serves a Gateway",
+        why="to see which proxy serves a Gateway",
         namespaces=list_all_namespaces,
         namespaced=False,
         needed=_never,
@@ -348,7 +349,7 @@ KINDS = (
         TLS_POLICY,
         names.GATEWAY_API,
         "backendtlspolicies",
-        "to see which Services expect TLS from their Gateway",
+        why="to see which Services expect TLS from their Gateway",
         earlier_versions=("v1alpha3",),
         needed=_never,
         wanted=_bypasses_gateways,
@@ -365,20 +366,20 @@ KINDS = (
         earlier_versions=("v1beta1",),
     ),
     _make_traefik_kind(
-        MIDDLEWARE, TRAEFIK, "middlewares", "to see what Traefik puts in front of a route"
+        MIDDLEWARE, TRAEFIK, "middlewares", why="to see what Traefik puts in front of a route"
     ),
     _make_traefik_kind(
         INGRESS_ROUTE,
         TRAEFIK,
         "ingressroutes",
-        "to see what else Traefik serves for a host",
+        why="to see what else Traefik serves for a host",
         namespaces=list_watched_namespaces,
     ),
     _make_traefik_kind(
         TRAEFIK_SERVICE,
         TRAEFIK,
         "traefikservices",
-        "to see what Traefik puts in front of a route",
+        why="to see what Traefik puts in front of a route",
         namespaces=list_watched_namespaces,
     ),
 )
@@ -387,7 +388,7 @@ NAMESPACE_KIND = Kind(
     NAMESPACE,
     "",
     "namespaces",
-    "to see which namespaces are being deleted",
+    why="to see which namespaces are being deleted",
     needed=lambda _: True,
     namespaced=False,
 )
@@ -396,7 +397,7 @@ ENDPOINT_SLICES = Kind(
     "EndpointSlice",
     "discovery.k8s.io",
     "endpointslices",
-    "to explain whether a Service has ready pods",
+    why="to explain whether a Service has ready pods",
     namespaces=list_watched_namespaces,
 )
 BY_NAME = {kind.name: kind for kind in (*KINDS, NAMESPACE_KIND)}

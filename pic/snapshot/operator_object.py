@@ -9,7 +9,7 @@ from pic.model.spec import Spec, TunnelRef
 from pic.planning.spec_comparison import find_spec_changes
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class OperatorObject(LiveResource):
     """A PangolinResource. pic knows its request to an operator, and not the state in Pangolin.
 

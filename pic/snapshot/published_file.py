@@ -133,9 +133,9 @@ def _parse_published(body: Raw) -> Published:
     return Published(
         as_str(body.get("url")),
         as_str(body.get("org")),
-        _parse_rows(body, "sites", _parse_site),
-        _parse_rows(body, "domains", _parse_domain),
-        tuple(map(_parse_resource, parse_list(body, "resources"))),
+        sites=_parse_rows(body, "sites", _parse_site),
+        domains=_parse_rows(body, "domains", _parse_domain),
+        resources=tuple(map(_parse_resource, parse_list(body, "resources"))),
         members=_parse_members(body) if "roles" in body else None,
         private_asked="privateUnread" in body,
         private_unread=as_str(body.get("privateUnread")),
@@ -181,10 +181,10 @@ def _parse_site(row: Sequence[object]) -> Site:
         _parse_id(row[0]),
         as_str(row[1]),
         as_str(row[2]),
-        row[3] is True,
-        checks,
-        wireguard,
-        bare_address,
+        online=row[3] is True,
+        checks=checks,
+        wireguard=wireguard,
+        bare_address=bare_address,
     )
 
 
@@ -206,11 +206,11 @@ def _parse_resource(value: object) -> PublicResource:
         ResourceId(_parse_id(body.get("id"))),
         as_str(body.get("niceId")),
         as_str(body.get("name")),
-        as_str(body.get("host")),
-        body.get("enabled") is True,
-        get_bool(body, "sso"),
-        _parse_rows(body, "targets", _parse_backend),
-        get_bool(body, "whitelist") if "whitelist" in body else False,
+        host=as_str(body.get("host")),
+        enabled=body.get("enabled") is True,
+        sso=get_bool(body, "sso"),
+        targets=_parse_rows(body, "targets", _parse_backend),
+        whitelist=get_bool(body, "whitelist") if "whitelist" in body else False,
         credentials=frozenset(
             credential for credential in CREDENTIALS if credential in parse_list(body, "locks")
         ),

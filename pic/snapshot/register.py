@@ -365,13 +365,13 @@ def _parse_proxy_entry(value: Raw) -> ProxyEntry | None:
         return None
     return ProxyEntry(
         as_str(value.get("address")),
-        tuple(map(as_str, parse_list(value, "logins"))),
-        tuple(map(as_str, parse_list(value, "filters"))),
-        _split_field(value, "public"),
-        _split_field(value, "sources"),
-        _split_field(value, "protected"),
-        tuple(map(_parse_passed_filter, parse_list(value, "passed"))),
-        _split_field(value, "backends"),
+        logins=tuple(map(as_str, parse_list(value, "logins"))),
+        filters=tuple(map(as_str, parse_list(value, "filters"))),
+        public=_split_field(value, "public"),
+        sources=_split_field(value, "sources"),
+        protected=_split_field(value, "protected"),
+        passed=tuple(map(_parse_passed_filter, parse_list(value, "passed"))),
+        backends=_split_field(value, "backends"),
     )
 
 

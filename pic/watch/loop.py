@@ -64,7 +64,7 @@ class _News(Enum):
     AUDIT = "a turn of the audit"
 
 
-@dataclass
+@dataclass(kw_only=True)
 class Loop:
     """The main thread of a watcher.
 

@@ -120,7 +120,7 @@ class RunSuppression:
         return evaluation.work == self.work and not self.repeatable and not resync
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class ScheduleState:
     """The changes, evaluations and runs so far, as far as the schedule depends on them.
 

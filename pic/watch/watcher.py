@@ -39,7 +39,7 @@ from pic.watch.wakeup import Wakeup
 TIMEOUTS = Timeouts(read=15.0, retries=0)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class WatchConfig:
     """The settings of a watcher.
 

@@ -197,8 +197,8 @@ def test_the_page_loads_nothing_and_breaks_no_rule_of_its_policy(
 def test_markup_in_a_host_runs_nothing(window: Browser, tmp_path: Path) -> None:
     taking = "document.title='taken'"
     bad = f'<img src=x onerror="{taking}"></script><script>{taking}</script>'
-    row = HostRow(bad, HostState.REFUSED, sources=(bad,), namespace=bad, story=((bad, bad),))
-    window.open(written(tmp_path, page.render(ExposureReport("Hostile", (row,)))))
+    row = HostRow(bad, state=HostState.REFUSED, sources=(bad,), namespace=bad, story=((bad, bad),))
+    window.open(written(tmp_path, page.render(ExposureReport(title="Hostile", rows=(row,)))))
     window.run("document.querySelector('#table tbody th button').click()")
 
     assert window.run("return [document.title, document.images.length]") == ["Hostile", 0]
@@ -209,13 +209,25 @@ def test_markup_in_a_host_runs_nothing(window: Browser, tmp_path: Path) -> None:
 def test_nothing_is_wider_than_the_screen(window: Browser, tmp_path: Path, width: int) -> None:
     long = "y" * 253
     rows = (
-        HostRow(long, HostState.REFUSED, "", "", "", long, (long,), (long,), long, long, (long,)),
+        HostRow(
+            long,
+            state=HostState.REFUSED,
+            access="",
+            before="",
+            change="",
+            tunnel=long,
+            backends=(long,),
+            sources=(long,),
+            namespace=long,
+            since=long,
+            notices=(long,),
+        ),
     )
     window.size(width)
     for name, text in {
         "page": exposures.page_of(12),
         "review": exposures.review_of(12),
-        "long": page.render(ExposureReport(long, rows)),
+        "long": page.render(ExposureReport(title=long, rows=rows)),
     }.items():
         window.open(written(tmp_path, text))
         assert window.run(OVERFLOW) == 0, name
@@ -243,7 +255,7 @@ def test_a_long_name_breaks_between_its_words(window: Browser, tmp_path: Path) -
         notices=("DomainNotVerified",),
     )
     window.size(1200)
-    window.open(written(tmp_path, page.render(ExposureReport("Hosts", (row,)))))
+    window.open(written(tmp_path, page.render(ExposureReport(title="Hosts", rows=(row,)))))
 
     assert (window.run(BROKEN_WORDS), hosts(window)) == ([], [row.host])
 
@@ -257,7 +269,7 @@ def test_a_laptop_shows_each_host_name_on_one_line(window: Browser, tmp_path: Pa
         notices=("ForeignProtection",),
     )
     window.size(1280)
-    window.open(written(tmp_path, page.render(ExposureReport("Hosts", (row,)))))
+    window.open(written(tmp_path, page.render(ExposureReport(title="Hosts", rows=(row,)))))
 
     assert len(host) == page.LONGEST_UNBROKEN
     assert (window.run(LINES_OF_HOST), window.run(OVERFLOW)) == (1, 0)

@@ -41,8 +41,13 @@ class Web:
         live = parse.parse_ingress(body)
         stored: Any = projection.PROJECTIONS[INGRESS](body)
         assert parse.parse_ingress(stored) == live, "the watcher decides as a run does"
-        resource = Resource(HOST, live.namespace, "web", (live.owner,), {}, Spec())
-        plan, settings = Plan((resource,) * is_exposed), replace(SETTINGS, ingress_status=address)
+        resource = Resource(
+            HOST, live.namespace, "web", owners=(live.owner,), labels={}, spec=Spec()
+        )
+        plan, settings = (
+            Plan(resources=(resource,) * is_exposed),
+            replace(SETTINGS, ingress_status=address),
+        )
         return write_backs.find_stale_fields(Snapshot(ingresses=(live,)), plan, settings)
 
     def write(self, stale: tuple[WriteBack, ...]) -> None:

@@ -70,7 +70,9 @@ def ingresses(plane: ControlPlane, namespace: str) -> set[str]:
 def read(folder: Path, namespace: str) -> set[str] | str:
     """Return the Ingresses that pic reads in the namespace, or that it refuses the files."""
     try:
-        documents = manifests.read([str(folder)], io.BytesIO(), FileOptions(namespace)).documents
+        documents = manifests.read(
+            [str(folder)], io.BytesIO(), FileOptions(namespace=namespace)
+        ).documents
     except ManifestError:
         return REFUSED
     bodies = [document.body for document in documents if document.body["kind"] == "Ingress"]
@@ -183,7 +185,7 @@ def test_a_resource_in_files_is_listed_until_the_cluster_has_it(
         live = readers.read_raw_snapshot(
             listing.connect(Settings(), environment), Settings(), environment
         )
-        branch = Branch([str(tmp_path)], options=FileOptions(namespace))
+        branch = Branch([str(tmp_path)], options=FileOptions(namespace=namespace))
         outside = read_proposal(live, branch, Settings()).outside
         return [(exposure.change, exposure.host) for exposure in outside]
 
@@ -205,7 +207,9 @@ def test_an_object_without_a_namespace_is_where_kubectl_puts_it(
     write(tmp_path, {"a.yaml": ingress("web")})
 
     applied(control_plane, namespace, tmp_path)
-    (document,) = manifests.read([str(tmp_path)], io.BytesIO(), FileOptions(namespace)).documents
+    (document,) = manifests.read(
+        [str(tmp_path)], io.BytesIO(), FileOptions(namespace=namespace)
+    ).documents
 
     assert document.body["metadata"] == {"name": "web", "namespace": namespace}
     assert ingresses(control_plane, namespace) == {"web"}

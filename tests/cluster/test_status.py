@@ -148,8 +148,12 @@ def test_a_wait_ends_when_the_operator_reports_ready(operator: Operator) -> None
     assert report == StatusReport(
         tuple(
             StatusRow(
-                *(f"{name}.example.com", operator.namespace, name, ReadyState.READY),
-                *("Ready", "ok"),
+                f"{name}.example.com",
+                operator.namespace,
+                name,
+                readiness=ReadyState.READY,
+                phase="Ready",
+                message="ok",
                 binding="Created",
                 access="public",
             )

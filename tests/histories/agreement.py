@@ -71,7 +71,7 @@ def find_disagreements(context, last_line):
     """Yield the symptoms for one plan. `last_line` is that of `pic up`, or empty."""
     plan, explainer = context.plan, explanation_inputs.build_explainer(context)
     rows = exposure.build_rows(explainer, everything=True)
-    on_page = _read_page(page.render(exposure.ExposureReport("", rows)))
+    on_page = _read_page(page.render(exposure.ExposureReport(title="", rows=rows)))
     assert len(on_page) == len(rows), "the page's rows were not recognised"
     status = Shown.of(context, published_status.build_report(context, ()))
     status_text, plan_text = status.format_text("", text.USUAL), text.render_plan(plan)

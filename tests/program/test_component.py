@@ -564,11 +564,11 @@ def test_a_new_component_never_shares_the_identity_that_a_renamed_one_keeps() ->
     renamed = StoredComponent("outer", {}, ComponentRecord("outer", "infra.prod.public", {}))
 
     assert (
-        ComponentState(URN, others=[renamed]).choose_identity("infra.prod.public")
+        ComponentState(urn=URN, others=[renamed]).choose_identity("infra.prod.public")
         == "infra.prod.public.2"
     )
     assert (
-        ComponentState(URN, record=renamed.record).choose_identity("infra.prod.outer")
+        ComponentState(urn=URN, record=renamed.record).choose_identity("infra.prod.outer")
         == "infra.prod.public"
     )
 

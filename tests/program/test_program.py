@@ -394,7 +394,11 @@ def test_a_release_on_another_cluster_is_refused(run: RunProgram) -> None:
 
 def make_plan(uid: str = "uid") -> Plan:
     owner = Owner("prod", "web", uid)
-    return Plan((Resource(A, "prod", "pic-web", (owner,), {"a": "b"}, Spec(name=A)),))
+    return Plan(
+        resources=(
+            Resource(A, "prod", "pic-web", owners=(owner,), labels={"a": "b"}, spec=Spec(name=A)),
+        )
+    )
 
 
 def test_the_digest_depends_on_what_is_declared() -> None:
@@ -413,7 +417,7 @@ def test_the_digest_depends_on_what_is_declared() -> None:
 
 def test_holding_a_resource_does_not_change_the_digest() -> None:
     [resource] = make_plan().resources
-    held = Plan((replace(resource, kept=True),))
+    held = Plan(resources=(replace(resource, kept=True),))
 
     assert fingerprint.compute_digest(held, Settings()) == fingerprint.compute_digest(
         make_plan(), Settings()

@@ -42,7 +42,9 @@ def wanted(host: str, namespace: str = "prod", *, sso: bool = False) -> Resource
         targets=(Backend("web", 80),),
     )
     resource_labels = make_labels(STACK, namespace, "web", "uid-1")
-    return Resource(host, namespace, f"pic-{subdomain}", (OWNER,), resource_labels, spec)
+    return Resource(
+        host, namespace, f"pic-{subdomain}", owners=(OWNER,), labels=resource_labels, spec=spec
+    )
 
 
 def make_live(resource: Resource) -> LiveResource:
@@ -51,10 +53,10 @@ def make_live(resource: Resource) -> LiveResource:
         resource.namespace,
         resource.name,
         f"uid-of-{resource.name}",
-        resource.host,
-        resource.labels,
-        resource.owners,
-        resource.spec,
+        host=resource.host,
+        labels=resource.labels,
+        owners=resource.owners,
+        spec=resource.spec,
     )
 
 
@@ -87,7 +89,7 @@ def make_context(
 ) -> RunContext:
     """Return a context with these live objects and these planned resources."""
     config = StackConfig(settings or Settings(cluster_id=CLUSTER), STACK, OURS, ())
-    snapshot, plan = Snapshot(CLUSTER, live=live), Plan(planned)
+    snapshot, plan = Snapshot(CLUSTER, live=live), Plan(resources=planned)
     memory = assemble_memory(snapshot, OURS, config.settings)
     changes = comparing.compute_changes(snapshot, plan, STACK, memory)
     return RunContext(config, UnusedTransport(), snapshot, plan, changes)

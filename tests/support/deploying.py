@@ -14,7 +14,7 @@ OLD = "old.example.com"
 NAME = "pic-prod-web-7144d925"
 # The facts of a run that creates HOST.
 CREATED = (HOST, "Ingress prod/web", "PUBLIC", 1)
-CREATING = Outcome({"create": [urn(HOST)]})
+CREATING = Outcome(steps={"create": [urn(HOST)]})
 
 Capture: TypeAlias = pytest.CaptureFixture[str]
 UseEngine: TypeAlias = Callable[[Engine], None]

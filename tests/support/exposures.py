@@ -52,7 +52,9 @@ def host_row(number: int, state: HostState, access: str) -> HostRow:
     host = f"{NAMES[number % len(NAMES)]}{turn}.example.com"
     is_odd = state in (HostState.REFUSED, HostState.ERROR, HostState.HELD)
     return HostRow(
-        *(host, state, "" if state is HostState.REFUSED else access),
+        host,
+        state=state,
+        access="" if state is HostState.REFUSED else access,
         change="new" if state is HostState.PLANNED else "",
         tunnel=f"{namespace}/default",
         backends=(f"/ → http://web.{namespace}.svc.cluster.local:80",),
@@ -87,10 +89,10 @@ def shown(count: int, title: str = "What stack prod exposes") -> ExposureReport:
         "2026-10-01T00:00:00Z",
     )
     return ExposureReport(
-        title,
-        tuple(sorted(rows, key=lambda it: it.host)),
-        (Notice(Reason.NO_RULES, WEB, "it has no rules"),),
-        (
+        title=title,
+        rows=tuple(sorted(rows, key=lambda it: it.host)),
+        notices=(Notice(Reason.NO_RULES, WEB, "it has no rules"),),
+        sources=(
             SourceAccount(
                 WEB,
                 Ending.REFUSED,
@@ -98,28 +100,37 @@ def shown(count: int, title: str = "What stack prod exposes") -> ExposureReport:
                 (HostOutcome("", Ending.REFUSED),),
             ),
         ),
-        past,
-        NOW,
-        f"stack prod · cluster 1111 · read at {NOW} · pic 0.1.0",
+        past=past,
+        now=NOW,
+        footer=f"stack prod · cluster 1111 · read at {NOW} · pic 0.1.0",
     )
 
 
 def review(*refusals: Refusal) -> Review:
     """Return a review in which something becomes public, goes, and is held."""
     created = wanted("shop.example.com")
-    gone = OperatorObject("apps", "pic-apps-old", "uid", "old.example.com")
+    gone = OperatorObject("apps", "pic-apps-old", "uid", host="old.example.com")
     why = "no Ingress asks for its login any more"
     waits = Held(
-        "admin.example.com", Verdict.WEAKENED, "apps", "login", "", why, "dea6b2c4b0ea53d5"
+        "admin.example.com",
+        Verdict.WEAKENED,
+        "apps",
+        old="login",
+        new="",
+        reason=why,
+        digest="dea6b2c4b0ea53d5",
     )
     changes = Changes(
-        *("pic.prod", "cluster-1", 3, 4),
+        "pic.prod",
+        "cluster-1",
+        live_count=3,
+        planned_count=4,
         created=(created,),
         removed=(gone,),
         held=(waits,),
         removal_reasons={gone.key: "Ingress apps/old is gone"},
     )
-    plan = Plan((created,), notices=(Notice(Reason.HELD, WEB, why, "admin.example.com"),))
+    plan = Plan(resources=(created,), notices=(Notice(Reason.HELD, WEB, why, "admin.example.com"),))
     return build(StackRef("pic", "prod"), plan, changes, refusals=refusals)
 
 
@@ -133,4 +144,6 @@ def review_of(count: int) -> str:
     about = shown(count, "Changes to stack prod: refused")
     rows = exposure.sort_by_change(about.rows)
     refusal = Refusal("would remove 2 of 4 hosts, but at most 1 may go within 1 h")
-    return page.render(ExposureReport(about.title, rows, footer=about.footer), review(refusal))
+    return page.render(
+        ExposureReport(title=about.title, rows=rows, footer=about.footer), review(refusal)
+    )

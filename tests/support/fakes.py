@@ -28,7 +28,7 @@ from tests.support.deployed import A, make_live, urn, wanted
 
 # The tests of the command line run in the folder of their project, which has the kubeconfig.
 ENVIRONMENT = {"KUBECONFIG": "config"}
-DONE = Outcome({"update": [urn(A)]})
+DONE = Outcome(steps={"update": [urn(A)]})
 HOST = "app.example.com"
 
 

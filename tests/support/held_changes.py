@@ -121,7 +121,7 @@ def make_stranger(host: str = HOST, name: str = "admin", **spec: object) -> Obje
 
 def make_published() -> Published:
     """Return a Pangolin in which someone else has made `HOST`, with another backend."""
-    row = PublicResource(ResourceId(7), "wiki", "Wiki", HOST, sso=False, domain_id="1")
+    row = PublicResource(ResourceId(7), "wiki", "Wiki", host=HOST, sso=False, domain_id="1")
     backend = Backend("192.0.2.7", 80, "http", site=1)
     detail = Detail(enabled=True, sso=False, domain_id="1", targets=(backend,))
     return Published(

@@ -31,7 +31,9 @@ OTHER = Backend("10.0.0.2", 80, "http", site=1)
 def wanted(host: str = HOST, **fields: Any) -> Wanted:
     subdomain = host.removesuffix("example.com").rstrip(".") or None
     nice = naming.format_nice_id(STACK, STACK_ID, host)
-    return replace(Wanted(host, nice, "domain1", subdomain, (TARGET,)), **fields)
+    return replace(
+        Wanted(host, nice, domain_id="domain1", subdomain=subdomain, targets=(TARGET,)), **fields
+    )
 
 
 def client_of(

@@ -171,4 +171,4 @@ class Recording(FakeEngine):
 
     def up(self, program):
         self.declared = mocks.run(program)
-        return Outcome({})
+        return Outcome(steps={})

@@ -40,7 +40,7 @@ def ingress(
         namespace,
         name,
         f"uid-{namespace}-{name}",
-        created,
+        created=created,
         class_name="pangolin",
         annotations={f"{PREFIX}{key.replace('_', '-')}": value for key, value in options.items()},
         rules=tuple(Rule(host, (path,)) for host in hosts),
@@ -65,10 +65,10 @@ def live(  # noqa: PLR0913 - one argument for each thing that tests vary
         namespace,
         make_object_name(namespace, ingress_name, host),
         f"uid-of-{host}",
-        host,
-        make_labels(STACK, namespace, ingress_name, uid, stack_id),
-        (Owner(namespace, ingress_name, uid),) if owned else (),
-        Spec(
+        host=host,
+        labels=make_labels(STACK, namespace, ingress_name, uid, stack_id),
+        owners=(Owner(namespace, ingress_name, uid),) if owned else (),
+        spec=Spec(
             enabled=True,
             name=host,
             protocol="http",
@@ -131,7 +131,8 @@ def held(
     """Return a held change of what an entry remembers, with any digest."""
     name = entry.host if isinstance(entry, HostEntry) else entry.record
     place = entry.namespace if namespace is None else namespace
-    return Held(name, verdict, place, *change, reason, ANY)
+    old, new = change
+    return Held(name, verdict, place, old=old, new=new, reason=reason, digest=ANY)
 
 
 def digest(snapshot: Snapshot, settings: Settings | None = None) -> str:
@@ -142,7 +143,15 @@ def digest(snapshot: Snapshot, settings: Settings | None = None) -> str:
 def deployed(snapshot: Snapshot, planned: Plan) -> Snapshot:
     """Return a cluster that has the objects, the records and the register of a plan."""
     objects = (
-        OperatorObject(*it.key, f"uid-of-{it.host}", it.host, it.labels, it.owners, it.spec)
+        OperatorObject(
+            it.namespace,
+            it.name,
+            f"uid-of-{it.host}",
+            host=it.host,
+            labels=it.labels,
+            owners=it.owners,
+            spec=it.spec,
+        )
         for it in planned.resources
     )
     records = tuple(LiveRecord(it.host, it.ip, ours=True) for it in planned.records)

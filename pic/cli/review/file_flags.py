@@ -98,7 +98,7 @@ def make_options_without_variables(options: argparse.Namespace) -> FileOptions:
     check_stdin(options.manifests, *deleted, [options.snapshot], sources)
     tool, release = options.render
     return FileOptions(
-        options.namespace,
+        namespace=options.namespace,
         exclude=options.exclude,
         skip_broken=options.skip_broken,
         render=tool,

@@ -110,18 +110,20 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     known = _read_host_history(stack, stack_status, options, environment)
     absent = {} if options.offline else label_absent_hosts(explainer.views)
     shown = ExposureReport(
-        "What these files would expose" if options.offline else f"What stack {stack} exposes",
-        rows if options.offline else exposure.with_live_access(rows),
-        exposure.select_unplaced_notices(notices, rows),
-        explainer.plan.sources,
-        known,
-        stack_status.context.snapshot.now,
-        _format_footer(stack, stack_status),
-        known is not None and known.deployments >= options.last,
-        explainer.plan.unread,
-        {} if stack_status.context.lacks_hosts else absent | label_hosts(explainer.plan.statuses),
-        stack,
-        explainer.settings.capabilities.host_kind,
+        title="What these files would expose" if options.offline else f"What stack {stack} exposes",
+        rows=rows if options.offline else exposure.with_live_access(rows),
+        notices=exposure.select_unplaced_notices(notices, rows),
+        sources=explainer.plan.sources,
+        past=known,
+        now=stack_status.context.snapshot.now,
+        footer=_format_footer(stack, stack_status),
+        cut=known is not None and known.deployments >= options.last,
+        unread=explainer.plan.unread,
+        labels={}
+        if stack_status.context.lacks_hosts
+        else absent | label_hosts(explainer.plan.statuses),
+        stack=stack,
+        kind=explainer.settings.capabilities.host_kind,
     )
     reporting.write_report(page.render(shown), options.out)
     require_read(explainer.plan.unread)

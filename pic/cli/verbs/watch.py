@@ -170,13 +170,13 @@ def _run_watcher(
     # The runs name the stack, and must word their warnings as this process does.
     wording.set_renderer(wording.get_renderer().with_stack(stack))
     watch_config = watcher.WatchConfig(
-        config,
-        _build_run_arguments(options, stack, environment),
-        environment,
-        RunLimits(options.run_timeout, options.grace),
-        Intervals.of(config.settings),
-        shlex.join(["--stack", stack, *_build_config_flags(options)]),
-        _build_publish_command(options, stack, config, environment),
+        config=config,
+        arguments=_build_run_arguments(options, stack, environment),
+        environment=environment,
+        limits=RunLimits(options.run_timeout, options.grace),
+        intervals=Intervals.of(config.settings),
+        stack_flags=shlex.join(["--stack", stack, *_build_config_flags(options)]),
+        publish=_build_publish_command(options, stack, config, environment),
     )
     # Another process reads the credentials, so this one does not load the Kubernetes client.
     access = listing.resolve_access(config.settings, environment, in_subprocess=True)

@@ -37,7 +37,7 @@ from pic.run.status_checks.records import RecordRow
 _UNSEEN = (accounts.PLANNED, accounts.UNKNOWN)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Shown:
     """The hosts, records, holds and warnings that `pic status` prints.
 
@@ -72,22 +72,22 @@ class Shown:
         plan = context.plan
         absent = label_absent_hosts(build_host_views(plan, context.changes))
         return cls(
-            report,
-            plan.held,
-            plan.sources,
-            _list_unexposed_hosts(context),
-            absent,
-            plan.unread,
-            context.settings.capabilities.direct,
-            [
+            report=report,
+            held=plan.held,
+            sources=plan.sources,
+            asked=_list_unexposed_hosts(context),
+            absent=absent,
+            unread=plan.unread,
+            is_direct=context.settings.capabilities.direct,
+            warnings=[
                 _serialise_warning(notice)
                 for notice in plan.notices
                 if _concerns_the_status(notice, plan)
             ],
-            list_offers(plan.notices),
-            records.build_rows(context),
-            _list_dns_only_hosts(context),
-            _list_register_warnings(context),
+            offers=list_offers(plan.notices),
+            records=records.build_rows(context),
+            dns_only=_list_dns_only_hosts(context),
+            doubts=_list_register_warnings(context),
             labels={} if context.lacks_hosts else absent | label_hosts(plan.statuses),
         )
 
@@ -130,27 +130,34 @@ class Shown:
         )
         if access:
             return Shown(
-                StatusReport(rows), unread=self.unread, is_direct=self.is_direct, doubts=self.doubts
+                report=StatusReport(rows),
+                unread=self.unread,
+                is_direct=self.is_direct,
+                doubts=self.doubts,
             )
         hosts = {row.host for row in rows}
         named = hosts | {str(host["host"]) for host in self.asked if host["namespace"] == namespace}
         return Shown(
-            StatusReport(rows),
-            [
+            report=StatusReport(rows),
+            held=[
                 change
                 for change in self.held
                 if namespace in ("", change.namespace) or change.host in hosts
             ],
-            [source for source in self.sources if namespace in ("", source.about.namespace)],
-            [host for host in self.asked if namespace in ("", host["namespace"])],
-            self.absent,
-            self.unread,
-            self.is_direct,
-            [warning for warning in self.warnings if namespace in ("", warning["namespace"])],
-            [offer for offer in self.offers if namespace in ("", offer.namespace)],
-            [record for record in self.records if namespace in ("", *record.namespaces)],
-            self.dns_only,
-            self.doubts,
+            sources=[
+                source for source in self.sources if namespace in ("", source.about.namespace)
+            ],
+            asked=[host for host in self.asked if namespace in ("", host["namespace"])],
+            absent=self.absent,
+            unread=self.unread,
+            is_direct=self.is_direct,
+            warnings=[
+                warning for warning in self.warnings if namespace in ("", warning["namespace"])
+            ],
+            offers=[offer for offer in self.offers if namespace in ("", offer.namespace)],
+            records=[record for record in self.records if namespace in ("", *record.namespaces)],
+            dns_only=self.dns_only,
+            doubts=self.doubts,
             labels={
                 host: label for host, label in self.labels.items() if not namespace or host in named
             },

@@ -34,7 +34,7 @@ class Explained:
     json: Json
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Status:
     """The status of a stack, as its watcher publishes it.
 

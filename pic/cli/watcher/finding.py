@@ -198,7 +198,10 @@ def read_statuses(
         if with_unpublished:
             now = transport.now()
             for stack in mailbox.list_watched_stacks(transport, namespace):
-                statuses.setdefault(stack, Status(stack, now, now, Shown(StatusReport())))
+                statuses.setdefault(
+                    stack,
+                    Status(stack=stack, at=now, until=now, shown=Shown(report=StatusReport())),
+                )
         for stack, status in sorted(statuses.items()):
             box = Mailbox(transport, namespace, stack)
             found.append(FoundStatus(status, box, transport.now(), box.read_last_heartbeat()))

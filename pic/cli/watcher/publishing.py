@@ -118,14 +118,16 @@ def build_status(
     now = planned.snapshot.now
     valid = max(_RESYNCS * planned.settings.resync_period, _LEAST_VALID)
     return Status(
-        stack,
-        now,
-        format_time(parse_time(now) + valid),
-        shown,
-        explanations,
-        {source.about.title: explainer.list_source_hosts(source) for source in shown.sources},
-        dict(_list_approvable_digests(shown, refused)),
-        trouble,
+        stack=stack,
+        at=now,
+        until=format_time(parse_time(now) + valid),
+        shown=shown,
+        explanations=explanations,
+        hosts_of={
+            source.about.title: explainer.list_source_hosts(source) for source in shown.sources
+        },
+        offers=dict(_list_approvable_digests(shown, refused)),
+        trouble=trouble,
     )
 
 

@@ -62,7 +62,7 @@ def delete_objects(
         }
     left = tuple(live for live in removal.removed if live.key not in gone)
     waits = any(listed[live.uid].get("finalizers") for live in objects)
-    outcome = Outcome({"delete": list(gone.values())}, warnings=[FINALIZERS] if waits else [])
+    outcome = Outcome(steps={"delete": list(gone.values())}, warnings=[FINALIZERS] if waits else [])
     return outcome, replace(removal, removed=left)
 
 

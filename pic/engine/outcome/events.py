@@ -99,7 +99,7 @@ def _choose_retry_delay(kind: FailureClass, seconds: int | None) -> int | None:
     return seconds or (RATE_LIMITED_SECONDS if kind is FailureClass.RATE_LIMITED else None)
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, kw_only=True)
 class Outcome:
     """Gathers the events of one engine run.
 
@@ -303,13 +303,13 @@ class Outcome:
             urn for urn in earlier.failed_urns if parse_resource_name(urn) not in self.done
         )
         return Outcome(
-            _merge_lists_by_key(earlier.steps, self.steps),
-            earlier.done | self.done,
-            _merge_distinct(earlier.warnings, self.warnings),
-            _merge_distinct(still_failed, self.failed_urns),
-            _merge_lists_by_key(earlier.errors, self.errors),
-            {**earlier.running, **self.running},
-            {**self.waits, **earlier.waits},
+            steps=_merge_lists_by_key(earlier.steps, self.steps),
+            done=earlier.done | self.done,
+            warnings=_merge_distinct(earlier.warnings, self.warnings),
+            failed_urns=_merge_distinct(still_failed, self.failed_urns),
+            errors=_merge_lists_by_key(earlier.errors, self.errors),
+            running={**earlier.running, **self.running},
+            waits={**self.waits, **earlier.waits},
         )
 
     def list_other_errors(self) -> Iterator[str]:

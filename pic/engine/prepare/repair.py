@@ -283,7 +283,9 @@ def plan_removals_as_live(removal: Changes, state: StackState) -> Plan:
     """Return a plan that keeps the removed hosts as they are live, and imports untracked ones."""
     names = {resource.identity: name for name, resource in state.resources.items()}
     known = (live for live in removal.removed if live.identity in names)
-    plan = Plan(tuple(replace(make_live_form(live), host=names[live.identity]) for live in known))
+    plan = Plan(
+        resources=tuple(replace(make_live_form(live), host=names[live.identity]) for live in known)
+    )
     return with_imported_hosts(plan, find_untracked_hosts(removal, state), state)
 
 

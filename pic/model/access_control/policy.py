@@ -81,7 +81,7 @@ class AccessLevel(StrEnum):
 WITHOUT_LOGIN = (AccessLevel.PUBLIC, AccessLevel.RULES_ONLY)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class AccessPolicy:
     """Everything that decides whether a visitor gets into a host or a port. It holds no secret.
 

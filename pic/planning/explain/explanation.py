@@ -4,7 +4,7 @@ It reads the log of the plan and decides nothing itself.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import KW_ONLY, dataclass, field, replace
 from functools import cached_property
 from itertools import chain
 
@@ -126,6 +126,7 @@ class Explanation(HostOrPort):
     """
 
     host: str
+    _: KW_ONLY
     ending: Ending | None
     stop: Stop
     claimants: tuple[Claimant, ...] = ()
@@ -175,7 +176,7 @@ class Explanation(HostOrPort):
         return self.view.presence is HostState.UNKNOWN
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, kw_only=True)
 class Explainer:
     """Explains the hosts of one plan.
 
@@ -306,27 +307,27 @@ class Explainer:
             virtual_host = self._virtual_hosts.find_virtual_host(live)
         return Explanation(
             host,
-            ending,
-            stop,
-            claimants,
-            tuple(self._list_host_facts(claimed_host, resource)) if claimed_host else (),
-            tuple(self._list_path_facts(host)),
-            resource,
-            held_changes,
-            live,
-            make_planned_action(change),
-            self.register.get(host),
-            tuple(index.notices.get(host, ())),
-            tuple(
+            ending=ending,
+            stop=stop,
+            claimants=claimants,
+            facts=tuple(self._list_host_facts(claimed_host, resource)) if claimed_host else (),
+            paths=tuple(self._list_path_facts(host)),
+            resource=resource,
+            held=held_changes,
+            live=live,
+            change=make_planned_action(change),
+            entry=self.register.get(host),
+            notices=tuple(index.notices.get(host, ())),
+            records=tuple(
                 replace(record, error=self.record_errors.get((host, record.family), ""))
                 for record in index.records.get(host, ())
             ),
-            index.failures.get(host, ""),
-            bool(self.snapshot.cluster_id),
-            self.snapshot.now,
-            self.settings.namespaces,
-            self.settings.capabilities.host_kind,
-            virtual_host,
+            failure=index.failures.get(host, ""),
+            observed=bool(self.snapshot.cluster_id),
+            now=self.snapshot.now,
+            namespaces=self.settings.namespaces,
+            kind=self.settings.capabilities.host_kind,
+            virtual_host=virtual_host,
             is_pangolin_unread=self.snapshot.hosts_unread is not None,
             unserved_dns_sources=tuple(self._unserved_dns_sources.get(host, ())),
             unoffered=self.unoffered,

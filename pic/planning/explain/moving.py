@@ -4,7 +4,7 @@ A source's options, and the protections that it loses, come from the functions t
 """
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import KW_ONLY, dataclass, replace
 from fnmatch import fnmatchcase
 from typing import NamedTuple
 
@@ -49,6 +49,7 @@ class Migration:
     kind: str
     namespace: str
     name: str
+    _: KW_ONLY
     class_name: str
     hosts: tuple[str, ...]
     found: tuple[ForeignAnnotation, ...]
@@ -309,9 +310,9 @@ class _Mover:
             source.kind,
             source.namespace,
             source.name,
-            selection.get_class_name(source),
-            source.hosts,
-            _sort_by_effect((*found, *self._list_backend_annotations(source))),
+            class_name=selection.get_class_name(source),
+            hosts=source.hosts,
+            found=_sort_by_effect((*found, *self._list_backend_annotations(source))),
             safeguard=self._describe_safeguard(parsed, found, protected_hosts),
             patterns=() if options.path_regex else tuple(_list_pattern_paths(source)),
             doubts=(
@@ -393,12 +394,12 @@ def _list_service_migrations(snapshot: Snapshot, controller: Controller) -> Iter
                 names.SERVICE,
                 service.namespace,
                 service.name,
-                "",
-                (),
-                found,
-                safeguard,
-                (),
-                (_NO_SOURCE,),
+                class_name="",
+                hosts=(),
+                found=found,
+                safeguard=safeguard,
+                patterns=(),
+                doubts=(_NO_SOURCE,),
             )
 
 

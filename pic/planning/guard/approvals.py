@@ -110,7 +110,7 @@ class Approvals:
         """
         if not self._unused:
             return []
-        run = self._compute_run_changes(Plan(desired.resources, desired.records))
+        run = self._compute_run_changes(Plan(resources=desired.resources, records=desired.records))
         removed = {live.host for live in run.removed} | set(
             map(make_record_id, run.records.removed)
         )

@@ -24,7 +24,7 @@ def keep_live_forms(
     A port is disabled if its Service asks for protection or is switched off. `builder.untouched`
     gets the names whose register entries must not change.
     """
-    plan = Plan(tuple(builder.resources.values()))
+    plan = Plan(resources=tuple(builder.resources.values()))
     register = request.memory.register
     # The names that the run would create, change or remove if it were not refused.
     changed = compute_changes(

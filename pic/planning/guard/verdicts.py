@@ -147,7 +147,7 @@ class Verdicts:
             for subject in self.removed
             if isinstance(subject.live, LiveRecord) and subject.is_awaited
         )
-        plan = Plan(self._desired.resources, awaited, no_record_survives=True)
+        plan = Plan(resources=self._desired.resources, records=awaited, no_record_survives=True)
         run = compute_changes(request.snapshot, plan, request.stack, request.memory)
         given = request.settings.given_digests
         return run.digest in given or run.earlier_digest in given

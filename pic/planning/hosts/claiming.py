@@ -41,13 +41,13 @@ def collect_claims(
 
         of_ports = ports.PortClaims(snapshot, reader).collect()
     return Claims(
-        of_hosts,
-        of_ports,
-        reader.ignored,
-        tuple(reader.refused),
-        reader.gateways,
-        frozenset(reader.closed_ports),
-        reader.named_by,
+        of_hosts=of_hosts,
+        of_ports=of_ports,
+        ignored=reader.ignored,
+        refused=tuple(reader.refused),
+        gateways=reader.gateways,
+        closed_ports=frozenset(reader.closed_ports),
+        named_by=reader.named_by,
     )
 
 

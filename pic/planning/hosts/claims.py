@@ -6,7 +6,7 @@ The annotations `domain-name` and `subdomain` may publish the host of a rule und
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import KW_ONLY, dataclass, replace
 from enum import StrEnum
 from typing import NamedTuple
 
@@ -115,6 +115,7 @@ class Claim(HostOrPort):
 
     host: str
     ingress: Ingress
+    _: KW_ONLY
     options: IngressOptions = NO_OPTIONS
     domain: str = ""
     subdomain: str | None = None
@@ -145,7 +146,7 @@ class Claim(HostOrPort):
         return self.ingress.namespace in namespaces and not self.by_wildcard
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Claims:
     """The claims of all sources. The other attributes are as in `Desired`.
 
@@ -362,7 +363,7 @@ class ClaimReader:
         `pic:portPolicy`.
         """
         ingress = Ingress(
-            source.namespace, source.name, source.uid, source.created, kind=source.kind
+            source.namespace, source.name, source.uid, created=source.created, kind=source.kind
         )
         problem = Problem(Reason.INVALID_OBJECT, source.problem)
         return self._make_waiting_claims(ingress, NO_OPTIONS, problem)
@@ -372,7 +373,7 @@ class ClaimReader:
     ) -> Iterator[Claim]:
         """Yield a claim that keeps a live host as it is, if `pic:hostPolicy` allows it."""
         return filter(
-            self._admit_claim, [Claim(host, source, options, error=problem, rule_host=host)]
+            self._admit_claim, [Claim(host, source, options=options, error=problem, rule_host=host)]
         )
 
     def _admit_claim(self, claim: Claim) -> bool:
@@ -435,7 +436,7 @@ class ClaimReader:
     ) -> Iterator[Claim]:
         """Yield a claim with an error for each live host of a source, which keeps it as it is."""
         for live in self._list_live_objects(ingress):
-            yield Claim(live.host, ingress, options, error=error)
+            yield Claim(live.host, ingress, options=options, error=error)
 
     def _list_live_objects(self, ingress: Ingress) -> Sequence[LiveResource]:
         """Return the live objects that belong to a source, or to its Gateway."""
@@ -517,15 +518,15 @@ class ClaimReader:
         yield Claim(
             public_name,
             ingress,
-            options,
-            domain,
-            subdomain,
-            unverified,
-            tunnel,
-            paths,
-            options.unusable or selected.errors.get(host),
-            host,
-            basis,
+            options=options,
+            domain=domain,
+            subdomain=subdomain,
+            unverified=unverified,
+            tunnel=tunnel,
+            paths=paths,
+            error=options.unusable or selected.errors.get(host),
+            rule_host=host,
+            basis=basis,
         )
 
     def _choose_tunnel(self, selected: Selected, host: str) -> ResolvedTunnel | Problem:

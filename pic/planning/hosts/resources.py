@@ -41,15 +41,17 @@ def build_desired_state(
     snapshot = request.snapshot
     settings = request.settings
     merger = Merger(
-        rules,
-        Resolver(_index_services(request), settings, rules.absences, h2c=snapshot.schema.h2c),
-        inventory,
-        snapshot.schema,
-        settings,
-        names.make_label_value(request.stack),
-        notices,
-        snapshot.now,
-        describe_crd(on_cluster=bool(snapshot.cluster_id)),
+        rules=rules,
+        resolver=Resolver(
+            _index_services(request), settings, rules.absences, h2c=snapshot.schema.h2c
+        ),
+        inventory=inventory,
+        schema=snapshot.schema,
+        settings=settings,
+        stack=names.make_label_value(request.stack),
+        notices=notices,
+        now=snapshot.now,
+        crd=describe_crd(on_cluster=bool(snapshot.cluster_id)),
         narrower=Narrower(request, rules, claims),
         sees_dashboard=request.knows_logins and snapshot.published is not None,
     )

@@ -58,10 +58,10 @@ def read_sources(
                 route, without_accidental_sso(inherited), settings
             )
             sides = [selection.parse_options(route, settings, inherited.access), inherited]
-        combined.append(Claim(entry.host, source, without_accidental_sso(together)))
+        combined.append(Claim(entry.host, source, options=without_accidental_sso(together)))
         for options in sides:
             stamped = _stamp_credentials(options, entry.access, snapshot, settings)
-            separate.append(Claim(entry.host, source, stamped))
+            separate.append(Claim(entry.host, source, options=stamped))
     return WrittenAccess(separate, combined)
 
 

@@ -97,7 +97,7 @@ class Withheld:
     why: str = "pic cannot keep the old protection"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class RegisterBuilder:
     """Builds the register that a run writes, from the old register and the guard's decisions.
 

@@ -106,7 +106,7 @@ class Switch(StrEnum):
     UNREADABLE = "unreadable"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class IngressOptions:
     """The parsed annotations of one Ingress.
 

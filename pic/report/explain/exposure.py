@@ -6,7 +6,7 @@ The page shows texts that anyone who can write an Ingress chooses. Every text is
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import KW_ONLY, dataclass, field, replace
 from datetime import timedelta
 
 from pic.core.remedies import get_offered_digest
@@ -79,6 +79,7 @@ class HostRow:
     """
 
     host: str
+    _: KW_ONLY
     state: HostState
     access: str = ""
     before: str = ""
@@ -110,7 +111,7 @@ class HostRow:
         return self.readiness
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class ExposureReport:
     """The content of the exposure page.
 
@@ -202,19 +203,21 @@ def build_row(explained: Explanation, says: StatusLookup = lambda _: SILENT) -> 
     )
     return HostRow(
         _clip_text(explained.host),
-        explained.view.choose_state(readiness),
-        _describe_access(explained, shown),
-        _describe_previous_access(explained),
-        _describe_change(explained),
-        _clip_text(_find_tunnel(explained, shown)),
-        _shorten_list(_describe_backends(shown)),
-        _shorten_list(_format_source(claimant, namespace) for claimant in explained.claimants),
-        namespace,
-        _get_register_time(explained),
-        tuple(reasons),
-        any(notice.level is Level.WARNING for notice in explained.notices),
-        tuple(story),
-        explained.change == CREATED,
+        state=explained.view.choose_state(readiness),
+        access=_describe_access(explained, shown),
+        before=_describe_previous_access(explained),
+        change=_describe_change(explained),
+        tunnel=_clip_text(_find_tunnel(explained, shown)),
+        backends=_shorten_list(_describe_backends(shown)),
+        sources=_shorten_list(
+            _format_source(claimant, namespace) for claimant in explained.claimants
+        ),
+        namespace=namespace,
+        since=_get_register_time(explained),
+        notices=tuple(reasons),
+        warns=any(notice.level is Level.WARNING for notice in explained.notices),
+        story=tuple(story),
+        is_new=explained.change == CREATED,
         who=_clip_text(access.sentence, LONGEST_SENTENCE)
         if (access := AccessMethods.of(explained))
         else "",

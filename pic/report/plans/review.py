@@ -6,7 +6,7 @@ The docstring of `as_json` describes the JSON report, which is a public format.
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import KW_ONLY, dataclass, field, replace
 
 from pic.core import wording
 from pic.model import serialise
@@ -70,6 +70,7 @@ class Review:
 
     project: str
     stack: str
+    _: KW_ONLY
     changes: Changes
     hosts: Sequence[HostChange] = ()
     remarks: Mapping[str, str] = field(default_factory=dict)
@@ -203,7 +204,7 @@ def build(
     return Review(
         ref.project,
         ref.stack,
-        changes,
+        changes=changes,
         hosts=classify_changes(changes),
         remarks=_collect_protection_remarks(plan.notices),
         notices=tuple(

@@ -16,7 +16,7 @@ from pic.run.status_checks.written import WrittenAccessReader, read_deployed_acc
 _USERS = field_paths.make_access_path("users")
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class HostUnderCheck:
     """A live host of the stack, with its entry in the register and its part of the plan.
 
@@ -104,7 +104,15 @@ def list_hosts_to_check(
         owners = entry.tenants or planned_owners or (live.namespace,)
         if not by_plan:
             deployed = read_deployed_access(live, entry, memory)
-            yield HostUnderCheck(live, entry, None, [deployed], owners, (), ())
+            yield HostUnderCheck(
+                live=live,
+                entry=entry,
+                planned=None,
+                expectations=[deployed],
+                owners=owners,
+                notices=(),
+                differing=(),
+            )
             continue
         # Another namespace must not be able to put a host in error by asking for it.
         own_notices = [

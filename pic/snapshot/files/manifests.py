@@ -71,7 +71,7 @@ _OF_ORIGIN = (
 _NAMESPACED = (*_SECRETS, "HelmRelease", "ConfigMap", "Deployment", "DaemonSet", "StatefulSet")
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class FileOptions:
     """How to read manifest files.
 

@@ -140,14 +140,14 @@ class _RuleReader:
         matches = self.list_items(body, "matches") or [(self.where, {})]
         return RouteRule(
             self.where,
-            tuple(self.parse_path(item, where, backends) for where, item in matches),
-            tuple(self.unsupported),
-            tuple(self.filters),
-            tuple(f"{self.where}.{name}" for name in _IGNORED if body.get(name)),
-            self.host_header,
-            self.headers.get(_OF_REQUEST) or None,
-            tuple(self.mistakes),
-            self.headers.get(_OF_RESPONSE) or None,
+            paths=tuple(self.parse_path(item, where, backends) for where, item in matches),
+            unsupported=tuple(self.unsupported),
+            filters=tuple(self.filters),
+            ignored=tuple(f"{self.where}.{name}" for name in _IGNORED if body.get(name)),
+            host_header=self.host_header,
+            headers=self.headers.get(_OF_REQUEST) or None,
+            mistakes=tuple(self.mistakes),
+            response_headers=self.headers.get(_OF_RESPONSE) or None,
         )
 
     def list_items(self, body: Raw, name: str) -> list[tuple[str, Raw]]:

@@ -130,8 +130,16 @@ class OperatorTarget(Target):
     ) -> LiveResource:
         """Return the object that pic would apply."""
         owners = resource.owners if settings.owner_references else ()
-        place = *resource.key, str(number), resource.host
-        return OperatorObject(*place, resource.labels, owners, resource.spec, managed=True)
+        return OperatorObject(
+            resource.namespace,
+            resource.name,
+            str(number),
+            host=resource.host,
+            labels=resource.labels,
+            owners=owners,
+            spec=resource.spec,
+            managed=True,
+        )
 
     def build_host_entry(self, host: str, entry: StateResource, published: Published) -> HostEntry:
         """Return the object as the register would have it, with its Ingresses."""

@@ -162,7 +162,9 @@ def _check_organisation(reader: Reader, settings: Settings, raw: RawSnapshot) ->
     yield sites_finding
     are_all_newts = all(site.checks for site in sites)
     if not sites_finding.is_failure and not are_all_newts:
-        published = Published(settings.pangolin_url, settings.pangolin_org, sites, domains)
+        published = Published(
+            settings.pangolin_url, settings.pangolin_org, sites=sites, domains=domains
+        )
         yield from _check_host_sites(published, raw, settings)
     yield _check_domains(domains)
     yield make_pass(

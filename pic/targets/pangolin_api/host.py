@@ -15,7 +15,7 @@ from pic.model.spec import Spec
 from pic.targets.pangolin_api import spec_changes
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class PangolinHost(LiveResource):
     """A resource in Pangolin. It has no labels and no owners, so `live` gives it the register's.
 

@@ -153,7 +153,9 @@ def test_a_complaint_of_the_cli_about_the_state_becomes_a_remedy(
 
 def test_every_step_of_the_engine_is_counted() -> None:
     same_name = entry(CONFIG_MAP, "database")
-    outcome = Outcome({"delete": [it["urn"] for it in (stack(), *OF_PIC, NAMESPACE, same_name)]})
+    outcome = Outcome(
+        steps={"delete": [it["urn"] for it in (stack(), *OF_PIC, NAMESPACE, same_name)]}
+    )
 
     assert (outcome.changed, outcome.bookkeeping) == ({"delete": 5}, {"delete": 6})
 

@@ -47,7 +47,7 @@ def progress(lines: list[dict[str, Any]], count: int) -> bool:
 def test_up_logs_each_action_and_keeps_its_output(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
-    creating = Outcome({"create": [urn(HOST)]}, warnings=["take care"])
+    creating = Outcome(steps={"create": [urn(HOST)]}, warnings=["take care"])
     engines(FakeEngine(root, None, None, creating))
 
     code, out, err = run_pic(capsys, "up", "--log-format", "json")
@@ -111,7 +111,7 @@ def test_a_text_log_has_one_line_for_each_action(
 def test_failures_are_logged_and_the_last_line_has_the_exit_code(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
-    outcome = Outcome({"create": [urn(HOST)]})
+    outcome = Outcome(steps={"create": [urn(HOST)]})
     for event in (failure_event(HOST), message_event("error", "HTTP 429", urn(HOST))):
         outcome.add_line(event)
     engines(FakeEngine(root, None, None, outcome))

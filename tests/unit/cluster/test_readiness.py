@@ -18,7 +18,7 @@ READY = (ReadyState.READY, "")
 
 def live(*targets: Backend, host: str = "app.example.com") -> LiveResource:
     spec = Spec(targets=targets)
-    return OperatorObject("prod", "app", "u", host, spec=spec, generation=3, status="Ready")
+    return OperatorObject("prod", "app", "u", host=host, spec=spec, generation=3, status="Ready")
 
 
 def counted(count: int | None) -> dict[str, object]:

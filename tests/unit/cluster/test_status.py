@@ -49,20 +49,34 @@ def test_errors_come_first_then_pending_then_ready_objects() -> None:
     assert report == StatusReport(
         (
             *(
-                StatusRow(host, "prod", f"pic-{host}", ERROR, "Error", message, access="public")
+                StatusRow(
+                    host,
+                    "prod",
+                    f"pic-{host}",
+                    readiness=ERROR,
+                    phase="Error",
+                    message=message,
+                    access="public",
+                )
                 for host, message in [
                     ("c.example.com", ANY),
                     ("d.example.com", "domain is unknown"),
                 ]
             ),
             StatusRow(
-                *("b.example.com", "prod", "pic-b.example.com", PENDING),
+                "b.example.com",
+                "prod",
+                "pic-b.example.com",
+                readiness=PENDING,
                 phase="Waiting",
                 message="tunnel is not ready",
                 access="public",
             ),
             StatusRow(
-                *("a.example.com", "prod", "pic-a.example.com", READY),
+                "a.example.com",
+                "prod",
+                "pic-a.example.com",
+                readiness=READY,
                 phase="Ready",
                 url="https://a.example.com",
                 binding="Created",
@@ -149,7 +163,7 @@ def test_a_malformed_object_of_ours_is_an_error() -> None:
 
     [row] = status.build_report([broken], OURS).rows
 
-    assert row == StatusRow("", "prod", "pic-a.example.com", ERROR, message=row.message)
+    assert row == StatusRow("", "prod", "pic-a.example.com", readiness=ERROR, message=row.message)
     assert says(row.message, "spec")
 
 
@@ -169,16 +183,23 @@ def test_a_selection_has_a_row_for_every_key() -> None:
 
     assert says(rows[0].message)
     assert rows == (
-        StatusRow("", "prod", "gone", PENDING, message=rows[0].message),
-        StatusRow("a.example.com", "prod", "pic-a.example.com", READY, "Ready", access="public"),
+        StatusRow("", "prod", "gone", readiness=PENDING, message=rows[0].message),
+        StatusRow(
+            "a.example.com",
+            "prod",
+            "pic-a.example.com",
+            readiness=READY,
+            phase="Ready",
+            access="public",
+        ),
     )
 
 
 def test_a_stack_is_ready_if_every_object_is() -> None:
     rows = (
-        StatusRow("a", "n", "a", READY),
-        StatusRow("b", "n", "b", PENDING),
-        StatusRow("c", "n", "c", ERROR),
+        StatusRow("a", "n", "a", readiness=READY),
+        StatusRow("b", "n", "b", readiness=PENDING),
+        StatusRow("c", "n", "c", readiness=ERROR),
     )
 
     assert [StatusReport(rows[:count]).is_ready for count in (0, 1, 2, 3)] == [
@@ -208,7 +229,7 @@ def test_the_table_has_short_messages_and_none_for_ready_objects() -> None:
 
 
 def test_the_table_has_a_dash_for_each_unknown_value() -> None:
-    report = StatusReport((StatusRow("", "n", "x", PENDING, message="gone"),))
+    report = StatusReport((StatusRow("", "n", "x", readiness=PENDING, message="gone"),))
 
     assert says(status.format_report(report), "n/x", "gone", " - ")
 

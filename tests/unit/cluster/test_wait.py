@@ -75,7 +75,14 @@ def test_ready_objects_need_no_wait() -> None:
 
     assert operator.wait(60) == StatusReport(
         tuple(
-            StatusRow(host, "prod", f"pic-{host}", ReadyState.READY, "Ready", access="public")
+            StatusRow(
+                host,
+                "prod",
+                f"pic-{host}",
+                readiness=ReadyState.READY,
+                phase="Ready",
+                access="public",
+            )
             for host in ("a.example.com", "b.example.com")
         )
     )

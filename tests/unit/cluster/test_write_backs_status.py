@@ -19,14 +19,14 @@ ON = Settings(ingress_status=NAME)
 NEW = Ingress("prod", "web", "uid-web", class_name="pangolin", rules=(Rule(A),))
 WEB = replace(NEW, addresses=(NAME,), has_own_address=True)
 OWNERS = (Owner("prod", "web", "uid-web"),)
-PUBLIC = Resource(A, "prod", "a", OWNERS, {}, Spec())
-PRIVATE = Resource(B, "prod", "b", OWNERS, {}, Spec(access=Access(private=True)))
-LIVE = OperatorObject("prod", "a", "uid-a", A, owners=OWNERS)
+PUBLIC = Resource(A, "prod", "a", owners=OWNERS, labels={}, spec=Spec())
+PRIVATE = Resource(B, "prod", "b", owners=OWNERS, labels={}, spec=Spec(access=Access(private=True)))
+LIVE = OperatorObject("prod", "a", "uid-a", host=A, owners=OWNERS)
 
 
 def written(ingress, *planned, settings=ON, live=(), removed=(), unsure=()) -> list[str]:
     snapshot = Snapshot(ingresses=(ingress,), live=(*live, *removed))
-    stale = find_stale_addresses(snapshot, Plan(planned), settings, removed, unsure)
+    stale = find_stale_addresses(snapshot, Plan(resources=planned), settings, removed, unsure)
     return [it.address for it in stale]
 
 
@@ -57,7 +57,7 @@ def test_a_host_that_is_only_imported_for_its_deletion_gives_no_address() -> Non
 
 
 def test_the_address_stays_while_another_stack_serves_the_host() -> None:
-    assert written(WEB, live=[OperatorObject("", "a", "1", A)]) == []
+    assert written(WEB, live=[OperatorObject("", "a", "1", host=A)]) == []
 
 
 def test_an_ingress_loses_the_address_if_its_host_goes_on_for_another_one() -> None:

@@ -133,7 +133,7 @@ def test_a_log_line_escapes_an_invisible_character(log: io.StringIO, char: str) 
 
 @hidden
 def test_a_status_table_shows_a_space_for_an_invisible_character(char: str) -> None:
-    row = StatusRow("a.org", "prod", "web", ReadyState.ERROR, message=f"a{char}b")
+    row = StatusRow("a.org", "prod", "web", readiness=ReadyState.ERROR, message=f"a{char}b")
 
     assert status.format_report(StatusReport((row,))).endswith("  a b")
 

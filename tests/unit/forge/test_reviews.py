@@ -27,9 +27,23 @@ from tests.support.pull_request import markdown
 from tests.support.wording import says
 
 MARKER = "<!-- pic:review:pic.prod -->\n"
-ADMIN = Held("admin.example.com", Verdict.WEAKENED, "", "login", "public", "", "d7b50cab26311d56")
+ADMIN = Held(
+    "admin.example.com",
+    Verdict.WEAKENED,
+    "",
+    old="login",
+    new="public",
+    reason="",
+    digest="d7b50cab26311d56",
+)
 BLOG = Held(
-    "blog.example.com", Verdict.MOVED, "", "team (public)", "shop (public)", "", "652526350ad21402"
+    "blog.example.com",
+    Verdict.MOVED,
+    "",
+    old="team (public)",
+    new="shop (public)",
+    reason="",
+    digest="652526350ad21402",
 )
 UNSEEN = replace(ADMIN, host="bank.example.com", verdict=Verdict.REMOVED, new="", digest="1" * 16)
 # Open pull requests have rows like this one, so its words must keep their meaning.

@@ -4,8 +4,8 @@ from pic.model.ingress import Ingress
 
 
 def test_the_oldest_ingress_comes_first_and_those_without_a_creation_time_last() -> None:
-    old = Ingress("prod", "z", "uid-1", "2025-01-01T00:00:00+00:00")
-    young = Ingress("prod", "a", "uid-2", "2026-01-01T00:00:00+00:00")
+    old = Ingress("prod", "z", "uid-1", created="2025-01-01T00:00:00+00:00")
+    young = Ingress("prod", "a", "uid-2", created="2026-01-01T00:00:00+00:00")
     unknown, by_name = Ingress("dev", "a", "uid-3"), Ingress("dev", "b", "uid-4")
 
     ingresses = sorted([by_name, unknown, young, old], key=lambda ingress: ingress.age)

@@ -21,9 +21,19 @@ def test_the_plan_has_the_shape_of_its_version() -> None:
         targets=(FULL, Backend("b", 81)),
     )
     plan = Plan(
-        (Resource("app.example.com", "prod", "x", (WEB,), {"b": "2", "a": "1"}, spec, kept=True),),
-        (Record("nas", "192.0.2.1", (WEB,)),),
-        (Notice(Reason.BLOCK_ACCESS, Ref("Ingress", "prod", "web"), "blocked"),),
+        resources=(
+            Resource(
+                "app.example.com",
+                "prod",
+                "x",
+                owners=(WEB,),
+                labels={"b": "2", "a": "1"},
+                spec=spec,
+                kept=True,
+            ),
+        ),
+        records=(Record("nas", "192.0.2.1", (WEB,)),),
+        notices=(Notice(Reason.BLOCK_ACCESS, Ref("Ingress", "prod", "web"), "blocked"),),
     )
 
     assert serialise.dump_plan(plan) == {

@@ -45,7 +45,9 @@ def wanted(
 ) -> Resource:
     owner = Owner(namespace, "web", "uid-1")
     planned_spec = spec(host, sso=sso, block=block)
-    return Resource(host, namespace, f"pic-{host}", (owner,), labels(owner), planned_spec)
+    return Resource(
+        host, namespace, f"pic-{host}", owners=(owner,), labels=labels(owner), spec=planned_spec
+    )
 
 
 def live(
@@ -54,7 +56,13 @@ def live(
     owner = Owner(namespace, "web", "uid-1")
     live_spec = spec(host, sso=sso, block=block)
     return OperatorObject(
-        namespace, f"pic-{host}", f"uid-of-{host}", host, labels(owner), (owner,), live_spec
+        namespace,
+        f"pic-{host}",
+        f"uid-of-{host}",
+        host=host,
+        labels=labels(owner),
+        owners=(owner,),
+        spec=live_spec,
     )
 
 
@@ -67,7 +75,7 @@ def compared(
 ) -> Changes:
     snapshot = Snapshot("cluster-1", live=objects)
     memory = replace(forgetful(ownership), hosts={it.key: it.host for it in remembered})
-    return compute_changes(snapshot, Plan(resources), STACK, memory)
+    return compute_changes(snapshot, Plan(resources=resources), STACK, memory)
 
 
 def fields(resource: Resource, current: LiveResource) -> dict[str, tuple[object, object]]:
@@ -255,7 +263,7 @@ def test_a_held_resource_without_targets_compares_no_targets() -> None:
 
 def test_without_owner_references_only_live_ones_differ() -> None:
     snapshot = Snapshot("cluster-1", live=(live(A), replace(live(B), owners=())))
-    plan = Plan((wanted(A), wanted(B)))
+    plan = Plan(resources=(wanted(A), wanted(B)))
 
     changes = compute_changes(snapshot, plan, STACK, forgetful(OURS), owner_references=False)
 

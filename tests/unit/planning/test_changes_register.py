@@ -14,8 +14,16 @@ from tests.support.memories import CLUSTER, OURS, STACK_ID, entry, forgetful, re
 STACK = "pic.prod"
 NONE = Changes(STACK, CLUSTER)
 A, B = "a.example.com", "b.example.com"
-WANTED = Resource(A, "prod", "pic-a", (), {}, Spec())
-HELD = Held(A, Verdict.REMOVED, "prod", "prod (public)", "", "too many", "0123456789abcdef")
+WANTED = Resource(A, "prod", "pic-a", owners=(), labels={}, spec=Spec())
+HELD = Held(
+    A,
+    Verdict.REMOVED,
+    "prod",
+    old="prod (public)",
+    new="",
+    reason="too many",
+    digest="0123456789abcdef",
+)
 
 
 def test_what_a_plan_holds_is_no_change_and_has_a_digest_for_all() -> None:

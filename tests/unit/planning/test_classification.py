@@ -61,7 +61,7 @@ def test_a_loss_belongs_to_the_resource_that_stays_and_not_to_a_removed_one() ->
 
 @pytest.mark.parametrize(("verdict", "awaits"), [(Verdict.MOVED, True), (Verdict.SHARED, False)])
 def test_a_removed_host_awaits_a_move_only_if_its_move_is_held(verdict, awaits) -> None:
-    held = Held(HOST, verdict, "a", "a", "b", "b asks", "0a")
+    held = Held(HOST, verdict, "a", old="a", new="b", reason="b asks", digest="0a")
 
     [change] = classify_changes(replace(NONE, removed=(WAS_OPEN,), held=(held,)))
 

@@ -9,25 +9,25 @@ from pic.planning.host_statuses import decide_statuses
 from tests.support.statuses import with_statuses
 
 HOST = "a.example.com"
-PLANNED = Resource(HOST, "red", "a", (), {}, Spec())
-UNCHANGED = Resource(HOST, "red", "a", (), {}, Spec(), kept=True)
+PLANNED = Resource(HOST, "red", "a", owners=(), labels={}, spec=Spec())
+UNCHANGED = Resource(HOST, "red", "a", owners=(), labels={}, spec=Spec(), kept=True)
 RECORD = Record(HOST, "192.0.2.1", ())
 
 
 def hold(name):
-    return (Held(name, Verdict.MOVED, "red", "red", "blue", "why", "0" * 16),)
+    return (Held(name, Verdict.MOVED, "red", old="red", new="blue", reason="why", digest="0" * 16),)
 
 
 @pytest.mark.parametrize(
     ("plan", "exposure", "dns"),
     [
-        (Plan((PLANNED,)), "exposed", None),
-        (Plan((UNCHANGED,)), "kept", None),
-        (Plan((UNCHANGED,), held=hold(HOST)), "held", None),
-        (Plan((PLANNED,), held=hold(HOST)), "held", None),
+        (Plan(resources=(PLANNED,)), "exposed", None),
+        (Plan(resources=(UNCHANGED,)), "kept", None),
+        (Plan(resources=(UNCHANGED,), held=hold(HOST)), "held", None),
+        (Plan(resources=(PLANNED,), held=hold(HOST)), "held", None),
         (Plan(held=hold(HOST)), "held", None),
         (Plan(records=(RECORD,)), "refused", "exposed"),
-        (Plan((PLANNED,), held=hold(f"{HOST}/A")), "exposed", "held"),
+        (Plan(resources=(PLANNED,), held=hold(f"{HOST}/A")), "exposed", "held"),
     ],
 )
 def test_a_requested_host_has_one_state_in_each_target(plan, exposure, dns):

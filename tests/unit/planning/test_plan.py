@@ -27,9 +27,9 @@ def resource(name: str, stack: str, *, adopts: bool) -> Resource:
         HOST,
         "prod",
         name,
-        (Owner("prod", "web", "uid-1"),),
-        make_labels(stack, "prod", "web", "uid-1"),
-        Spec(
+        owners=(Owner("prod", "web", "uid-1"),),
+        labels=make_labels(stack, "prod", "web", "uid-1"),
+        spec=Spec(
             enabled=True,
             name=HOST,
             protocol="http",
@@ -42,7 +42,9 @@ def resource(name: str, stack: str, *, adopts: bool) -> Resource:
 
 
 def live(name: str, host: str = HOST) -> LiveResource:
-    return OperatorObject("prod", name, "u", host, make_labels("pic.prod", "prod", "web", "uid-1"))
+    return OperatorObject(
+        "prod", name, "u", host=host, labels=make_labels("pic.prod", "prod", "web", "uid-1")
+    )
 
 
 def planned(*objects: LiveResource, stack: str = "pic.prod") -> Plan:
@@ -57,20 +59,22 @@ def test_an_empty_snapshot_gives_an_empty_plan() -> None:
 
 
 def test_a_new_host_adopts_nothing() -> None:
-    assert planned() == Plan((resource(NAME, "pic.prod", adopts=False),))
+    assert planned() == Plan(resources=(resource(NAME, "pic.prod", adopts=False),))
 
 
 def test_a_live_object_of_ours_is_adopted_under_its_name() -> None:
-    assert planned(live("old")) == Plan((resource("old", "pic.prod", adopts=True),))
+    assert planned(live("old")) == Plan(resources=(resource("old", "pic.prod", adopts=True),))
 
 
 def test_a_live_object_of_ours_with_the_planned_name_is_adopted_whatever_its_host() -> None:
     assert planned(live(NAME, "edited.example.com")) == Plan(
-        (resource(NAME, "pic.prod", adopts=True),)
+        resources=(resource(NAME, "pic.prod", adopts=True),)
     )
 
 
 def test_a_long_stack_name_is_a_legal_label() -> None:
     stack = f"pic.{'s' * 80}"
 
-    assert planned(stack=stack) == Plan((resource(NAME, make_label_value(stack), adopts=False),))
+    assert planned(stack=stack) == Plan(
+        resources=(resource(NAME, make_label_value(stack), adopts=False),)
+    )

@@ -35,18 +35,26 @@ def live(host: str, namespace: str = "prod", *, going: Deletion | None = GOING) 
     labels = {STACK_LABEL: STACK}
     owners = (Owner(namespace, "web", "uid-1"),)
     return OperatorObject(
-        namespace, f"pic-{host}", f"uid-of-{host}", host, labels, owners, going=going
+        namespace,
+        f"pic-{host}",
+        f"uid-of-{host}",
+        host=host,
+        labels=labels,
+        owners=owners,
+        going=going,
     )
 
 
 def wanted(host: str, namespace: str = "prod") -> Resource:
     owners = (Owner(namespace, "web", "uid-1"),)
-    return Resource(host, namespace, f"pic-{host}", owners, {STACK_LABEL: STACK}, Spec())
+    return Resource(
+        host, namespace, f"pic-{host}", owners=owners, labels={STACK_LABEL: STACK}, spec=Spec()
+    )
 
 
 def compared(objects: tuple[LiveResource, ...], *resources: Resource) -> Changes:
     return compute_changes(
-        Snapshot("cluster-1", live=objects), Plan(resources), STACK, forgetful(OURS)
+        Snapshot("cluster-1", live=objects), Plan(resources=resources), STACK, forgetful(OURS)
     )
 
 

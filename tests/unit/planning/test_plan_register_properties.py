@@ -188,9 +188,9 @@ def made(resource: Resource) -> LiveResource:
         resource.namespace,
         resource.name,
         f"uid-of-{resource.name}",
-        resource.host,
-        resource.labels,
-        resource.owners,
-        resource.spec,
+        host=resource.host,
+        labels=resource.labels,
+        owners=resource.owners,
+        spec=resource.spec,
         managed=True,
     )

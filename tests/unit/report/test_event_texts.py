@@ -97,7 +97,15 @@ def test_digests_are_sorted_and_short() -> None:
 
 
 def test_the_event_of_a_held_change_has_its_digest_and_is_news_with_another_one() -> None:
-    held = Held("a.example.com", Verdict.WEAKENED, "prod", "login", "public", "", "0123abcd")
+    held = Held(
+        "a.example.com",
+        Verdict.WEAKENED,
+        "prod",
+        old="login",
+        new="public",
+        reason="",
+        digest="0123abcd",
+    )
     notices = [replace(notice("a.example.com keeps its login", Reason.HELD), host=held.host)]
 
     [event] = event_texts.build_warning_texts(notices, [WEB], [held])
@@ -110,7 +118,15 @@ def test_the_event_of_a_held_change_has_its_digest_and_is_news_with_another_one(
 
 
 def test_the_event_of_several_held_changes_has_only_the_digest_of_the_one_that_it_shows() -> None:
-    first = Held("a.example.com", Verdict.WEAKENED, "prod", "login", "public", "", "0123abcd")
+    first = Held(
+        "a.example.com",
+        Verdict.WEAKENED,
+        "prod",
+        old="login",
+        new="public",
+        reason="",
+        digest="0123abcd",
+    )
     second = replace(first, host="b.example.com", digest="4567abcd")
     shown = replace(notice("a.example.com keeps its login", Reason.HELD), host=first.host)
     hidden = replace(notice("b.example.com keeps its login", Reason.HELD), host=second.host)

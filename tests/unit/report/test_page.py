@@ -30,14 +30,23 @@ HOSTILE = ("<script>alert(1)</script>", '"><img src=x>', "</table>", "</script>"
 def outline(text: str, *refusals: Refusal, stale: str = "") -> Outline:
     """Return the page of a review in which every text is the same one."""
     row = HostRow(
-        *(text, HostState.REFUSED, "public", "login", "changed", text),
-        *((text,), (text,), text, text, (text,)),
+        text,
+        state=HostState.REFUSED,
+        access="public",
+        before="login",
+        change="changed",
+        tunnel=text,
+        backends=(text,),
+        sources=(text,),
+        namespace=text,
+        since=text,
+        notices=(text,),
         warns=True,
         story=((text, text),),
     )
     happening = Happening(text, text, What.EXPOSED, text, text, remark=text)
     past = HostHistory((happening,), 1, text, (text,))
-    shown = ExposureReport(text, (row,), past=past, footer=text)
+    shown = ExposureReport(title=text, rows=(row,), past=past, footer=text)
     plan = Plan(notices=(Notice(Reason.NO_RULES, WEB, text),))
     review = build(StackRef("pic", "prod"), plan, NONE, refusals=refusals, acknowledgement=stale)
     return Outline(page.render(shown, review))
@@ -118,17 +127,19 @@ def test_a_refusal_that_cannot_be_acknowledged_says_so() -> None:
 
 
 def test_a_review_has_every_change() -> None:
-    removed = tuple(OperatorObject("prod", f"pic-{number}", "uid", "") for number in range(5000))
+    removed = tuple(
+        OperatorObject("prod", f"pic-{number}", "uid", host="") for number in range(5000)
+    )
     changes = Changes("pic.prod", "cluster-1", removed=removed)
     review = build(StackRef("pic", "prod"), Plan(), changes)
 
-    text = page.render(ExposureReport("Changes", ()), review)
+    text = page.render(ExposureReport(title="Changes", rows=()), review)
 
     assert text.count("<strong>prod/pic-") == 5000
 
 
 def test_a_page_without_a_past_and_without_notices_says_nothing_of_them() -> None:
-    shown = Outline(page.render(ExposureReport("What stack prod exposes", ())))
+    shown = Outline(page.render(ExposureReport(title="What stack prod exposes", rows=())))
 
     assert "details" not in shown.names
     assert says([text.strip() for text in shown.text if text.strip()], 0)
@@ -136,11 +147,11 @@ def test_a_page_without_a_past_and_without_notices_says_nothing_of_them() -> Non
 
 def test_the_filters_have_the_values_of_the_rows_with_their_counts() -> None:
     rows = tuple(
-        HostRow(f"{name}.example.com", HostState.READY, "public", namespace=namespace)
+        HostRow(f"{name}.example.com", state=HostState.READY, access="public", namespace=namespace)
         for name, namespace in (("a", "team"), ("b", "team"), ("c", "<prod>"))
     )
 
-    shown = Outline(page.render(ExposureReport("x", rows)))
+    shown = Outline(page.render(ExposureReport(title="x", rows=rows)))
 
     options = [dict(pairs)["value"] for name, pairs in shown.tags if name == "option"]
     assert options == ["", "public", "", "ready", "", "<prod>", "team", ""]
@@ -150,8 +161,8 @@ def test_the_filters_have_the_values_of_the_rows_with_their_counts() -> None:
 @pytest.mark.parametrize("text", HOSTILE)
 def test_what_needs_attention_is_text_above_the_table_with_its_command(text: str) -> None:
     def of(words: str) -> Outline:
-        row = HostRow(words, HostState.HELD, concerns=(Concern(words, "0123456789abcdef"),))
-        return Outline(page.render(ExposureReport("x", (row,) * 12, stack="prod")))
+        row = HostRow(words, state=HostState.HELD, concerns=(Concern(words, "0123456789abcdef"),))
+        return Outline(page.render(ExposureReport(title="x", rows=(row,) * 12, stack="prod")))
 
     shown = of(text)
 

@@ -48,7 +48,7 @@ def test_a_host_without_a_login_is_public_unless_its_rules_refuse_all_others(lin
 def test_a_new_host_with_an_allow_list_is_not_called_public_but_a_gate_still_counts_it():
     spec = ruled("allow ip 192.0.2.1", "deny path /*")
     new = Resource(host="a.org", namespace="prod", name="pic-a", spec=spec, labels={}, owners=())
-    report = review.build(STACK, Plan((new,)), Changes("s", "c", created=(new,)))
+    report = review.build(STACK, Plan(resources=(new,)), Changes("s", "c", created=(new,)))
 
     assert says(summary.format_totals(report), 1, "RULES-ONLY")
     for shown in (text.render_review(report), markdown.render_review(report)):
@@ -71,7 +71,7 @@ def test_no_changes_is_said_only_of_what_was_read(reason):
 def test_status_has_the_command_that_moves_a_host_in_one_piece(width):
     asked = {"state": "refused", "host": "a.org", "namespace": "b", "ingress": "web"}
     shown = Shown(
-        StatusReport(),
+        report=StatusReport(),
         asked=[{**asked, "reason": "HostConflict", "message": OFFER}],
         offers=[offers.Offer(DIGEST, "the request of b for a.org")],
     )

@@ -38,11 +38,15 @@ WEB = Ref("Ingress", "prod", "web")
 
 
 def resource(host: str, namespace: str = "prod", *, login: bool = True) -> Resource:
-    return Resource(host, namespace, f"pic-{host}", (), {}, Spec(http=HttpConfig(sso=login)))
+    return Resource(
+        host, namespace, f"pic-{host}", owners=(), labels={}, spec=Spec(http=HttpConfig(sso=login))
+    )
 
 
 def live(host: str) -> LiveResource:
-    return OperatorObject("prod", f"pic-{host}", "uid", host, spec=Spec(http=HttpConfig(sso=True)))
+    return OperatorObject(
+        "prod", f"pic-{host}", "uid", host=host, spec=Spec(http=HttpConfig(sso=True))
+    )
 
 
 def everything() -> Review:
@@ -56,7 +60,17 @@ def everything() -> Review:
         removed=(live("removed.org"),),
         moved=(Move(resource("moved.org", "team"), live("moved.org")),),
         weakened=(Weakening(resource("weak.org"), "sso"),),
-        held=(Held("held.org", Verdict.WEAKENED, "prod", "login", "public", "why", "0a"),),
+        held=(
+            Held(
+                "held.org",
+                Verdict.WEAKENED,
+                "prod",
+                old="login",
+                new="public",
+                reason="why",
+                digest="0a",
+            ),
+        ),
         records=RecordChanges(
             created=(Record("born.lan", "192.0.2.1", ()),),
             updated=(RecordUpdate(Record("set.lan", "192.0.2.2", ()), LiveRecord("set.lan", "x")),),
@@ -68,7 +82,11 @@ def everything() -> Review:
         Notice(Reason.HELD, WEB, "held.org keeps its login", "held.org"),
     )
     plan = with_statuses(
-        Plan((resource("weak.org"),), (Record("kept.lan", "192.0.2.4", (), kept=True),), notices)
+        Plan(
+            resources=(resource("weak.org"),),
+            records=(Record("kept.lan", "192.0.2.4", (), kept=True),),
+            notices=notices,
+        )
     )
     outside = OutsideExposure(OutsideChange.ADDED, "prod", "raw", live("outside.org"))
     review = build(PROD, plan, changes, refusals=(Refusal("refused.org would go"),))

@@ -19,7 +19,7 @@ NONE = Changes("pic.prod", "")
 
 
 def live(host: str, http: HttpConfig) -> LiveResource:
-    return OperatorObject("prod", "raw", "", host, spec=Spec(http=http))
+    return OperatorObject("prod", "raw", "", host=host, spec=Spec(http=http))
 
 
 PUBLIC, BLOCKED = live("a.org", HttpConfig()), live("a.org", HttpConfig(block_access=True))

@@ -11,7 +11,7 @@ from tests.support.deployed import CLUSTER, A, make_context, wanted
 
 OWNER = Owner("lab", "web", "uid-web")
 NAS = Record("nas.lan", "192.0.2.7", (OWNER,))
-HOST = Plan((wanted(A),))
+HOST = Plan(resources=(wanted(A),))
 
 
 def digest(*records: Record) -> str:
@@ -50,7 +50,7 @@ def test_the_conditions_name_pihole_only_if_it_is_a_target() -> None:
 
 
 def test_the_digest_depends_on_what_is_being_deleted() -> None:
-    first, second = (OperatorObject("prod", name, "uid", A) for name in ("a", "b"))
+    first, second = (OperatorObject("prod", name, "uid", host=A) for name in ("a", "b"))
 
     digests = {
         fingerprint.compute_digest(HOST, Settings(), going) for going in ((), (first,), (second,))

@@ -162,7 +162,7 @@ def test_only_certificates_that_the_machine_trusts_count(folder: Path, monkeypat
 
 def row(access: str, host: str = HOST, **fields: Any) -> StatusRow:
     values: dict[str, Any] = {"access": access, "path": "/", **fields}
-    return StatusRow(host, "prod", host, ReadyState.READY, **values)
+    return StatusRow(host, "prod", host, readiness=ReadyState.READY, **values)
 
 
 ANSWERS = {kind: ProbeResult(kind, "x") for kind in ProbeOutcome}
@@ -234,8 +234,8 @@ def test_the_number_of_requests_has_a_limit() -> None:
 
     hosts = [row("public", f"h{number:03}") for number in range(https_probe.MOST_HOSTS + 5)]
     pathless = row("public", "a-regex", path="")
-    unreadable = StatusRow("", "prod", "broken", ReadyState.ERROR)
-    elsewhere = StatusRow("x", "other", "x", ReadyState.READY, path="/")
+    unreadable = StatusRow("", "prod", "broken", readiness=ReadyState.ERROR)
+    elsewhere = StatusRow("x", "other", "x", readiness=ReadyState.READY, path="/")
     read = StatusReport((*hosts, pathless, unreadable, elsewhere))
 
     report = https_probe.read_and_probe(lambda: read, ask, "prod")

@@ -106,8 +106,8 @@ def test_everything_in_a_namespace_that_is_being_deleted_is_being_deleted_too() 
         ingresses=(Ingress("old", "x", "u", going=Deletion(since)), Ingress("new", "x", "u")),
         namespaces=(Namespace("old", going=Deletion(since)),),
         live=(
-            OperatorObject("old", "x", "u", "", going=Deletion(since)),
-            OperatorObject("old", "x", "u", "", going=Deletion(since, ("example.org/x",))),
+            OperatorObject("old", "x", "u", host="", going=Deletion(since)),
+            OperatorObject("old", "x", "u", host="", going=Deletion(since, ("example.org/x",))),
         ),
         now=since,
     )

@@ -32,17 +32,17 @@ OURS = PublicResource(
     ResourceId(7),
     "pic-prod-0a0a0a0a-1",
     "a.example.com",
-    "a.example.com",
+    host="a.example.com",
     sso=False,
     targets=(PublicBackend("web", 80, 1, enabled=True, health="healthy"),),
 )
-CLAIMED = PublicResource(ResourceId(8), "by-hand", "By hand", "b.example.com", whitelist=True)
+CLAIMED = PublicResource(ResourceId(8), "by-hand", "By hand", host="b.example.com", whitelist=True)
 PUBLISHED = Published(
     "https://api.example.com",
     "home",
-    (Site(1, "home", "Home", online=False, checks=False),),
-    (BaseDomain("d1", "example.com"), BaseDomain("d2", "one.example.net", exact=True)),
-    (OURS, CLAIMED),
+    sites=(Site(1, "home", "Home", online=False, checks=False),),
+    domains=(BaseDomain("d1", "example.com"), BaseDomain("d2", "one.example.net", exact=True)),
+    resources=(OURS, CLAIMED),
     members=Members((Role(3, "Devs", admin=True),), (User("u1", "ann@example.com", "ann"),)),
 )
 INGRESS = {
@@ -70,7 +70,7 @@ def test_a_file_holds_credentials_private_hosts_and_what_the_server_can(why: str
 
 
 def test_a_file_holds_what_planning_needs_and_no_resource_of_others() -> None:
-    private = PublicResource(ResourceId(9), "private", "Private", "c.example.com")
+    private = PublicResource(ResourceId(9), "private", "Private", host="c.example.com")
     more = replace(PUBLISHED, resources=(OURS, private, CLAIMED))
 
     text = snapshot_file.render(replace(RAW, published=more), SETTINGS)

@@ -374,9 +374,23 @@ def test_a_watcher_is_a_standby_only_while_it_sees_another_holder(
 def test_each_held_change_is_logged_once_and_again_after_it_has_gone() -> None:
     stage = Stage([DIFFERS] * 4)
     weak = Held(
-        "a.example.com", notices.Verdict.WEAKENED, "prod", "login", "public", "why", "11" * 8
+        "a.example.com",
+        notices.Verdict.WEAKENED,
+        "prod",
+        old="login",
+        new="public",
+        reason="why",
+        digest="11" * 8,
     )
-    move = Held("b.example.com", notices.Verdict.MOVED, "prod", "prod", "team", "why", "22" * 8)
+    move = Held(
+        "b.example.com",
+        notices.Verdict.MOVED,
+        "prod",
+        old="prod",
+        new="team",
+        reason="why",
+        digest="22" * 8,
+    )
     stage.evaluator.held = [(weak,), (weak, move), (), (weak,)]
     up = "pic up --stack prod"
     stage.loop.renderer = Renderer(stack_flags="--stack prod")

@@ -5,6 +5,7 @@ behind every edit, and a controller in trouble withdraws it from all routes at o
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from functools import cache
 from typing import NamedTuple, assert_never
@@ -50,7 +51,8 @@ def is_pattern(hostname: str) -> bool:
 _NAMESPACE_NAME_LABEL = "kubernetes.io/metadata.name"
 
 
-class AttachedListener(NamedTuple):
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AttachedListener:
     """A listener that admits a route, on a Gateway that `pic:gateways` lists.
 
     Attributes:
@@ -340,7 +342,13 @@ def _make_attached_listener(
     hostname = names.normalise_or_keep(listener.hostname)
     trouble = next(iter(reasons), "")
     return AttachedListener(
-        gateway, settings, listener, hostname, checks_status, trouble, parent.source
+        gateway=gateway,
+        entry=settings,
+        spec=listener,
+        hostname=hostname,
+        checks_status=checks_status,
+        trouble=trouble,
+        parent=parent.source,
     )
 
 

@@ -63,7 +63,7 @@ def merge_route_options(
     own = replace(own, access=replace(own.access, rules=_merge_inherited_rules(own, inherited)))
     has_valid_requirement = inherited.require_login and REQUIRE_LOGIN not in inherited.unclear
     # `merge_access` takes claims, so each set of options is wrapped in a claim without a host.
-    sides = [Claim("", route, options) for options in (own, inherited)]
+    sides = [Claim("", route, options=options) for options in (own, inherited)]
     # Take the stricter side of each protection. What is unreadable on either side stays so.
     stricter = replace(
         own,

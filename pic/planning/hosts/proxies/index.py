@@ -1,7 +1,7 @@
 """Finds the proxy, if any, that is the backend of a host."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import KW_ONLY, dataclass
 from functools import cache
 
 from pic.core import wording
@@ -34,6 +34,7 @@ class Proxy:
     """
 
     address: str
+    _: KW_ONLY
     scheme: str
     classes: tuple[str, ...]
     gateways: tuple[Ref, ...]
@@ -150,15 +151,17 @@ class ProxyIndex:
             else Software("", names.HTTP_ROUTE)
             for gateway in map(self._gateways.get, gateways)
         ]
+        port_names, other_port_names = self._split_port_names(service, port)
         return Proxy(
             f"{address}:{port}",
-            scheme,
-            tuple(classes),
-            tuple(gateways),
-            tuple(settings_by_gateway),
-            tuple(software),
-            tuple(trusted),
-            *self._split_port_names(service, port),
+            scheme=scheme,
+            classes=tuple(classes),
+            gateways=tuple(gateways),
+            listed=tuple(settings_by_gateway),
+            software=tuple(software),
+            trusted=tuple(trusted),
+            port_names=port_names,
+            other_port_names=other_port_names,
         )
 
     def _find_absent_gateways(self, service: tuple[str, str]) -> Iterator[Ref]:

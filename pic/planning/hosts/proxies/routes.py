@@ -3,7 +3,7 @@
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import KW_ONLY, dataclass, field, replace
 from functools import cache
 
 from pic.model import names
@@ -66,6 +66,7 @@ class ProxyRoute:
 
     about: Ref
     host: str
+    _: KW_ONLY
     rule: ProxyRule
     software: Software
     class_name: str = ""
@@ -237,13 +238,13 @@ def _convert_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Itera
     template = ProxyRoute(
         ingress.about,
         hostname,
-        ProxyRule(
+        rule=ProxyRule(
             paths=(EVERY_PATH,), backends=_make_service_references(ingress, ingress.default_backend)
         ),
-        software,
-        class_name,
-        annotations,
-        ingress,
+        software=software,
+        class_name=class_name,
+        annotations=annotations,
+        source=ingress,
         entry_points=frozenset(parse_traefik_annotation(annotations, "router.entrypoints")),
     )
     # Read aliases as Traefik does too. It may be serving the class of nginx, and unlike nginx, it
@@ -324,12 +325,12 @@ def _convert_http_routes(snapshot: Snapshot, classes: Classes) -> Iterator[Proxy
                 yield ProxyRoute(
                     source.about,
                     attachment.host,
-                    rule,
-                    software,
-                    "",
-                    source.annotations,
-                    source,
-                    attachment.listener,
+                    rule=rule,
+                    software=software,
+                    class_name="",
+                    annotations=source.annotations,
+                    source=source,
+                    listener=attachment.listener,
                 )
 
 
@@ -351,10 +352,10 @@ def _convert_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
             yield ProxyRoute(
                 Ref(INGRESS_ROUTE, route.namespace, route.name),
                 host,
-                replace(rule, filters=tuple(filters)),
-                OF_INGRESS_ROUTES,
-                route.class_name,
-                dict(route.annotations),
+                rule=replace(rule, filters=tuple(filters)),
+                software=OF_INGRESS_ROUTES,
+                class_name=route.class_name,
+                annotations=dict(route.annotations),
                 entry_points=frozenset(route.entry_points),
                 parents=tuple(
                     Ref(INGRESS_ROUTE, parent.namespace, parent.name) for parent in route.parents
@@ -371,4 +372,4 @@ def _convert_unreadable(broken: Unreadable) -> Iterator[ProxyRoute]:
     software = OF_INGRESS_ROUTES if broken.kind == INGRESS_ROUTE else Software("", broken.kind)
     for host in broken.hosts:
         about = Ref(broken.kind, broken.namespace, broken.name)
-        yield ProxyRoute(about, _normalise_hostname(host), rule, software)
+        yield ProxyRoute(about, _normalise_hostname(host), rule=rule, software=software)

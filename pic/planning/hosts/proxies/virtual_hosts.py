@@ -448,7 +448,7 @@ class VirtualHosts:
         if routes and (found := self._filters.make_unread_proxy_filter(proxy)):
             # It stands before a route for every path, so that an approval outlasts a new path.
             rule = ProxyRule(paths=(EVERY_PATH,))
-            route = ProxyRoute(routes[0].about, host, rule, routes[0].software)
+            route = ProxyRoute(routes[0].about, host, rule=rule, software=routes[0].software)
             yield RouteFilter(route, found, rule.paths, is_trusted=is_trusted(found, proxy))
 
     def _find_doubtful_lists(

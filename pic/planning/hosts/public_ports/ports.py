@@ -116,7 +116,7 @@ class PortClaims:
         return Claim(
             port.host,
             service,
-            options,
+            options=options,
             tunnel=tunnel,
             paths=(IngressPath("/", PathType.PREFIX, backend),),
             error=port.problem or options.unusable,

@@ -14,11 +14,11 @@ SOURCE_RANGES = "spec.loadBalancerSourceRanges"
 LOAD_BALANCERS = Controller(
     "load-balancer",
     "a load balancer",
-    "https://kubernetes.io/docs/concepts/services-networking/service/#internal-load-balancer",
-    (),
-    (),
-    "",
-    f"""
+    source="https://kubernetes.io/docs/concepts/services-networking/service/#internal-load-balancer",
+    prefixes=(),
+    classes=(),
+    table="",
+    others=f"""
     {SOURCE_RANGES} | allowed | allows only these addresses
     service.beta.kubernetes.io/load-balancer-source-ranges | allowed | allows only these addresses
     service.beta.kubernetes.io/aws-load-balancer-internal | internal | off the internet

@@ -6,10 +6,10 @@ from pic.planning.sources.foreign.table import Controller
 ALB = Controller(
     "alb",
     "AWS Load Balancer Controller",
-    "https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/guide/ingress/annotations/",
-    ("alb.ingress.kubernetes.io/",),
-    ("alb", "alb-*"),
-    """
+    source="https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/guide/ingress/annotations/",
+    prefixes=("alb.ingress.kubernetes.io/",),
+    classes=("alb", "alb-*"),
+    table="""
     auth-type | login | asks for a login: oidc or cognito
     auth-idp-oidc | login | provider of the login
     auth-idp-cognito | login | user pool of the login
@@ -66,14 +66,14 @@ ALB = Controller(
 GCE = Controller(
     "gce",
     "GKE Ingress",
-    "https://cloud.google.com/kubernetes-engine/docs/how-to/load-balance-ingress",
-    ("networking.gke.io/", "ingress.gcp.kubernetes.io/", "cloud.google.com/"),
-    ("gce", "gce-internal"),
-    """
+    source="https://cloud.google.com/kubernetes-engine/docs/how-to/load-balance-ingress",
+    prefixes=("networking.gke.io/", "ingress.gcp.kubernetes.io/", "cloud.google.com/"),
+    classes=("gce", "gce-internal"),
+    table="""
     managed-certificates | tls | certificates
     v1beta1.FrontendConfig | setup | TLS policy and redirect to HTTPS
     """,
-    """
+    others="""
     cloud.google.com/backend-config | plugins | BackendConfig, such as IAP and Cloud Armor
     beta.cloud.google.com/backend-config | plugins | BackendConfig (older releases)
     cloud.google.com/app-protocols | scheme | protocol of the backend: HTTP, HTTPS or HTTP2
@@ -98,10 +98,10 @@ GCE = Controller(
 AZURE = Controller(
     "azure",
     "Azure Application Gateway",
-    "https://azure.github.io/application-gateway-kubernetes-ingress/annotations/",
-    ("appgw.ingress.kubernetes.io/",),
-    ("azure/application-gateway", "azure-application-gateway"),
-    """
+    source="https://azure.github.io/application-gateway-kubernetes-ingress/annotations/",
+    prefixes=("appgw.ingress.kubernetes.io/",),
+    classes=("azure/application-gateway", "azure-application-gateway"),
+    table="""
     waf-policy-for-path | firewall-rules | filters requests with a firewall policy
     use-private-ip | internal | true keeps the host off the internet
     appgw-ssl-profile | tls-options | TLS profile, which may ask for a client certificate
@@ -125,10 +125,10 @@ AZURE = Controller(
 CILIUM = Controller(
     "cilium",
     "Cilium",
-    "https://docs.cilium.io/en/stable/network/servicemesh/ingress/",
-    ("ingress.cilium.io/",),
-    ("cilium",),
-    """
+    source="https://docs.cilium.io/en/stable/network/servicemesh/ingress/",
+    prefixes=("ingress.cilium.io/",),
+    classes=("cilium",),
+    table="""
     loadbalancer-mode | setup | a load balancer for each Ingress
     loadbalancer-class | setup | class of the load balancer
     service-type | setup | type of the Service
@@ -145,10 +145,10 @@ CILIUM = Controller(
 OPENSHIFT = Controller(
     "openshift",
     "OpenShift",
-    "https://docs.openshift.com/container-platform/latest/networking/routes/route-configuration.html",
-    ("haproxy.router.openshift.io/", "route.openshift.io/", "router.openshift.io/"),
-    ("openshift-default",),
-    """
+    source="https://docs.openshift.com/container-platform/latest/networking/routes/route-configuration.html",
+    prefixes=("haproxy.router.openshift.io/", "route.openshift.io/", "router.openshift.io/"),
+    classes=("openshift-default",),
+    table="""
     ip_whitelist | allowed | allows only these addresses
     ip_allowlist | allowed | allows only these addresses
     rewrite-target | rewrite | changes the path that the backend gets
@@ -160,7 +160,7 @@ OPENSHIFT = Controller(
     disable_cookies | setup | turns sticky sessions off, as they are here
     pod-concurrent-connections | tuning | connections to a pod
     """,
-    """
+    others="""
     route.openshift.io/termination | passthrough | edge, reencrypt or passthrough
     route.openshift.io/destination-ca-certificate-secret | tuning | certificate of the backend
     router.openshift.io/cookie_name | sticky | cookie of sticky sessions

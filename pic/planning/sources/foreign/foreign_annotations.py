@@ -47,7 +47,7 @@ CONTROLLERS = (
 ORIGINS = (*CONTROLLERS, balancers.LOAD_BALANCERS)
 # Stands for any tool that reads a protecting key under a prefix that pic does not know. That
 # may be no controller at all: a dashboard has keys such as `widget.password`.
-UNKNOWN_TOOL = Controller("", "an unknown tool", "", (), (), "")
+UNKNOWN_TOOL = Controller("", "an unknown tool", source="", prefixes=(), classes=(), table="")
 
 MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares"
 SERVICE_MIDDLEWARES = "traefik.ingress.kubernetes.io/service.middlewares"

@@ -5,9 +5,9 @@ from pic.planning.sources.foreign.table import Controller
 INGRESS_NGINX = Controller(
     "nginx",
     "ingress-nginx",
-    "https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/annotations/",
-    ("nginx.ingress.kubernetes.io/", "ingress.kubernetes.io/"),
-    (
+    source="https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/annotations/",
+    prefixes=("nginx.ingress.kubernetes.io/", "ingress.kubernetes.io/"),
+    classes=(
         "nginx",
         "nginx-*",
         "*-nginx",
@@ -15,7 +15,7 @@ INGRESS_NGINX = Controller(
         "public",
         "webapprouting.kubernetes.azure.com",
     ),
-    """
+    table="""
     auth-url | login | asks an external service about each request
     auth-signin | detail | sends visitors without a session to a login page
     auth-type | basic | asks for a name and a password (basic or digest)
@@ -121,16 +121,16 @@ INGRESS_NGINX = Controller(
 F5_NGINX = Controller(
     "f5-nginx",
     "F5 NGINX Ingress Controller",
-    "https://docs.nginx.com/nginx-ingress-controller/",
-    (
+    source="https://docs.nginx.com/nginx-ingress-controller/",
+    prefixes=(
         "nginx.org/",
         "nginx.com/",
         "appprotect.f5.com/",
         "appprotectdos.f5.com/",
         "custom.nginx.org/",
     ),
-    ("nginx", "nginx-*"),
-    """
+    classes=("nginx", "nginx-*"),
+    table="""
     basic-auth-secret | basic | asks for a name and a password
     basic-auth-realm | detail | text of the password dialog
     policies | plugins | policies, such as access lists, JWT, OIDC or client certificates
@@ -168,7 +168,7 @@ F5_NGINX = Controller(
     listen-ports* | setup | ports on which nginx listens
     ssl-* | tls | ciphers for visitors
     """,
-    """
+    others="""
     nginx.com/jwt-key | login | asks for a valid JSON Web Token
     nginx.com/jwt-realm | detail | realm of the JSON Web Token
     nginx.com/jwt-token | detail | where the JSON Web Token is

@@ -20,11 +20,11 @@ def without_pass_through_rows(table: str) -> str:
 CORELYR = Controller(
     "corelyr",
     "pangolin-ingress-controller of corelyr",
-    "https://github.com/corelyr-oss/pangolin-ingress-controller",
-    (),
-    ("pangolin",),
-    "",
-    without_pass_through_rows("""
+    source="https://github.com/corelyr-oss/pangolin-ingress-controller",
+    prefixes=(),
+    classes=("pangolin",),
+    table="",
+    others=without_pass_through_rows("""
     pangolin.ingress.k8s.io/email-whitelist | emails | lets these addresses pass
     pangolin.ingress.k8s.io/email-whitelist-enabled | emails | asks for a code sent by email
     pangolin.ingress.k8s.io/role-ids | members | lets these roles pass
@@ -86,10 +86,10 @@ _OF_HOME_OPERATIONS = """
 HOME_OPERATIONS = Controller(
     "home-operations",
     "pangolin-operator of home-operations",
-    "https://github.com/home-operations/pangolin-operator",
-    ("pangolin-operator/",),
-    (),
-    f"""{_OF_HOME_OPERATIONS}
+    source="https://github.com/home-operations/pangolin-operator",
+    prefixes=("pangolin-operator/",),
+    classes=(),
+    table=f"""{_OF_HOME_OPERATIONS}
     site-* | site | the site that exposes it
     """,
     kinds=(HTTP_ROUTE, SERVICE),
@@ -98,10 +98,10 @@ HOME_OPERATIONS = Controller(
 NEWT_SIDECAR = Controller(
     "newt-sidecar",
     "newt-sidecar",
-    "https://github.com/home-operations/newt-sidecar",
-    ("newt-sidecar/",),
-    (),
-    f"""{_OF_HOME_OPERATIONS}
+    source="https://github.com/home-operations/newt-sidecar",
+    prefixes=("newt-sidecar/",),
+    classes=(),
+    table=f"""{_OF_HOME_OPERATIONS}
     target-healthcheck | health | checks the backend
     target-internal-port | setup | port of the target inside the tunnel
     """,
@@ -112,10 +112,10 @@ NEWT_SIDECAR = Controller(
 P3L1 = Controller(
     "p3l1",
     "pangolin-gateway of p3l1",
-    "https://github.com/p3l1/pangolin-gateway",
-    ("pangolin.p3l1.de/",),
-    ("*",),
-    """
+    source="https://github.com/p3l1/pangolin-gateway",
+    prefixes=("pangolin.p3l1.de/",),
+    classes=("*",),
+    table="""
     basic-auth | basic | asks for a name and a password
     roles | members | lets these roles pass
     users | members | lets these users pass
@@ -132,10 +132,10 @@ P3L1 = Controller(
 DXAS90 = Controller(
     "dxas90",
     "pangolin-gateway-controller of dxas90",
-    "https://github.com/dxas90/pangolin-gateway-controller",
-    ("gateway.pangolin.net/",),
-    ("*",),
-    """
+    source="https://github.com/dxas90/pangolin-gateway-controller",
+    prefixes=("gateway.pangolin.net/",),
+    classes=("*",),
+    table="""
     disable-sso | no-login | each value but true leaves the login on
     protocol | ports | TCP or UDP
     """,
@@ -146,7 +146,13 @@ DXAS90 = Controller(
 
 # Stands for a controller that is known only by the names of its annotations.
 UNLISTED = Controller(
-    "", "another controller for Pangolin", "", (), (), "", kinds=(INGRESS, HTTP_ROUTE, SERVICE)
+    "",
+    "another controller for Pangolin",
+    source="",
+    prefixes=(),
+    classes=(),
+    table="",
+    kinds=(INGRESS, HTTP_ROUTE, SERVICE),
 )
 
 PEERS = (CORELYR, HOME_OPERATIONS, NEWT_SIDECAR, P3L1, DXAS90)

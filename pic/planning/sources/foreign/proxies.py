@@ -6,10 +6,10 @@ from pic.planning.sources.foreign.table import Controller
 TRAEFIK = Controller(
     "traefik",
     "Traefik",
-    "https://doc.traefik.io/traefik/routing/providers/kubernetes-ingress/",
-    ("traefik.ingress.kubernetes.io/", "traefik.io/"),
-    ("traefik", "traefik-*"),
-    """
+    source="https://doc.traefik.io/traefik/routing/providers/kubernetes-ingress/",
+    prefixes=("traefik.ingress.kubernetes.io/", "traefik.io/"),
+    classes=("traefik", "traefik-*"),
+    table="""
     router.middlewares | plugins | middlewares: logins, address lists, rewrites, headers
     router.entrypoints | setup | entry points, such as web and websecure
     router.priority | routing | priority of the paths; pic orders them by length
@@ -50,10 +50,10 @@ TRAEFIK = Controller(
 HAPROXY = Controller(
     "haproxy",
     "HAProxy Kubernetes Ingress Controller",
-    "https://github.com/haproxytech/kubernetes-ingress/blob/master/documentation/annotations.md",
-    ("haproxy.org/", "haproxy.com/", "ingress.kubernetes.io/"),
-    ("haproxy", "haproxy-*"),
-    """
+    source="https://github.com/haproxytech/kubernetes-ingress/blob/master/documentation/annotations.md",
+    prefixes=("haproxy.org/", "haproxy.com/", "ingress.kubernetes.io/"),
+    classes=("haproxy", "haproxy-*"),
+    table="""
     auth-type | basic | asks for a name and a password
     auth-secret | basic | names the Secret with the passwords
     auth-realm | detail | text of the password dialog
@@ -99,10 +99,10 @@ HAPROXY = Controller(
 HAPROXY_INGRESS = Controller(
     "haproxy-ingress",
     "HAProxy Ingress",
-    "https://haproxy-ingress.github.io/docs/configuration/keys/",
-    ("haproxy-ingress.github.io/", "ingress.kubernetes.io/"),
-    ("haproxy",),
-    """
+    source="https://haproxy-ingress.github.io/docs/configuration/keys/",
+    prefixes=("haproxy-ingress.github.io/", "ingress.kubernetes.io/"),
+    classes=("haproxy",),
+    table="""
     auth-url | login | asks an external service about each request
     auth-signin | detail | sends visitors without a session to a login page
     auth-secret | basic | asks for a name and a password
@@ -184,10 +184,10 @@ HAPROXY_INGRESS = Controller(
 KONG = Controller(
     "kong",
     "Kong",
-    "https://developer.konghq.com/kubernetes-ingress-controller/reference/annotations/",
-    ("konghq.com/", "configuration.konghq.com/", "plugins.konghq.com/"),
-    ("kong", "kong-*"),
-    """
+    source="https://developer.konghq.com/kubernetes-ingress-controller/reference/annotations/",
+    prefixes=("konghq.com/", "configuration.konghq.com/", "plugins.konghq.com/"),
+    classes=("kong", "kong-*"),
+    table="""
     plugins | plugins | plugins: logins, keys, address lists, rate limits, headers
     override | conditions | settings of a KongIngress
     protocols | setup | whether HTTP or HTTPS is served
@@ -217,7 +217,7 @@ KONG = Controller(
     upstream-policy | tuning | how the pod is chosen
     tags | setup | tags in Kong
     """,
-    """
+    others="""
     plugins.konghq.com | plugins | plugins (older releases)
     configuration.konghq.com | conditions | settings of a KongIngress (older releases)
     """,
@@ -227,10 +227,10 @@ KONG = Controller(
 CONTOUR = Controller(
     "contour",
     "Contour",
-    "https://projectcontour.io/docs/main/config/annotations/",
-    ("projectcontour.io/", "contour.heptio.com/"),
-    ("contour",),
-    """
+    source="https://projectcontour.io/docs/main/config/annotations/",
+    prefixes=("projectcontour.io/", "contour.heptio.com/"),
+    classes=("contour",),
+    table="""
     ingress.class | class | class of the Ingress
     response-timeout | tuning | time to wait for the backend
     num-retries | tuning | how often a request is repeated
@@ -248,10 +248,10 @@ CONTOUR = Controller(
 APISIX = Controller(
     "apisix",
     "Apache APISIX",
-    "https://apisix.apache.org/docs/ingress-controller/reference/apisix-ingress-controller/annotation",
-    ("k8s.apisix.apache.org/",),
-    ("apisix",),
-    """
+    source="https://apisix.apache.org/docs/ingress-controller/reference/apisix-ingress-controller/annotation",
+    prefixes=("k8s.apisix.apache.org/",),
+    classes=("apisix",),
+    table="""
     auth-type | basic | asks for a password, a key or a token
     auth-uri | login | asks an external service about each request
     auth-ssl-verify | detail | checks the certificate of the external service
@@ -283,10 +283,10 @@ APISIX = Controller(
 SKIPPER = Controller(
     "skipper",
     "Skipper",
-    "https://opensource.zalando.com/skipper/kubernetes/ingress-usage/",
-    ("zalando.org/",),
-    ("skipper",),
-    """
+    source="https://opensource.zalando.com/skipper/kubernetes/ingress-usage/",
+    prefixes=("zalando.org/",),
+    classes=("skipper",),
+    table="""
     skipper-filter | plugins | filters: logins, address lists, rewrites, headers, rate limits
     skipper-predicate | conditions | conditions for a route, such as addresses, headers or cookies
     skipper-routes | conditions | more routes
@@ -306,10 +306,10 @@ SKIPPER = Controller(
 POMERIUM = Controller(
     "pomerium",
     "Pomerium",
-    "https://www.pomerium.com/docs/deploy/k8s/ingress",
-    ("ingress.pomerium.io/",),
-    ("pomerium", "pomerium-*"),
-    """
+    source="https://www.pomerium.com/docs/deploy/k8s/ingress",
+    prefixes=("ingress.pomerium.io/",),
+    classes=("pomerium", "pomerium-*"),
+    table="""
     policy | plugins | rules that say who gets in
     allow_any_authenticated_user | login | lets in everyone who has logged in
     allowed_users | login | lets in these users after a login
@@ -372,10 +372,10 @@ POMERIUM = Controller(
 NGROK = Controller(
     "ngrok",
     "ngrok",
-    "https://github.com/ngrok/ngrok-operator",
-    ("k8s.ngrok.com/", "ngrok.com/"),
-    ("ngrok", "ngrok-*"),
-    """
+    source="https://github.com/ngrok/ngrok-operator",
+    prefixes=("k8s.ngrok.com/", "ngrok.com/"),
+    classes=("ngrok", "ngrok-*"),
+    table="""
     traffic-policy | plugins | a policy: logins, address lists, rewrites, headers
     bindings | internal | each value but public keeps the host off the internet
     app-protocols | scheme | protocol of each port of the backend
@@ -402,10 +402,10 @@ NGROK = Controller(
 HIGRESS = Controller(
     "higress",
     "Higress",
-    "https://github.com/alibaba/higress/tree/main/pkg/ingress/kube/annotations",
-    ("higress.io/",),
-    ("higress", "higress-*"),
-    """
+    source="https://github.com/alibaba/higress/tree/main/pkg/ingress/kube/annotations",
+    prefixes=("higress.io/",),
+    classes=("higress", "higress-*"),
+    table="""
     auth-type | basic | asks for a name and a password
     auth-secret | basic | names the Secret with the passwords
     auth-secret-type | detail | form of the Secret with the passwords
@@ -453,10 +453,10 @@ _CLOUDFLARE_PREFIX = "cloudflare-tunnel-ingress-controller.strrl.dev/"
 CLOUDFLARE_TUNNEL = Controller(
     "cloudflare-tunnel",
     "Cloudflare Tunnel Ingress Controller",
-    "https://github.com/STRRL/cloudflare-tunnel-ingress-controller",
-    (_CLOUDFLARE_PREFIX,),
-    ("cloudflare-tunnel", "cloudflare-tunnel-*"),
-    """
+    source="https://github.com/STRRL/cloudflare-tunnel-ingress-controller",
+    prefixes=(_CLOUDFLARE_PREFIX,),
+    classes=("cloudflare-tunnel", "cloudflare-tunnel-*"),
+    table="""
     access | login | asks for a login at Cloudflare Access
     access-session-duration | detail | time for which a login lasts
     access-* | login | says whom Cloudflare Access lets in

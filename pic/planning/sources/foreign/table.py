@@ -6,7 +6,7 @@ under its own controller. A name that ends in `*` stands for every name that beg
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import KW_ONLY, dataclass, field, replace
 from enum import StrEnum
 
 from pic.core import wording
@@ -298,6 +298,7 @@ class Controller:
 
     name: str
     title: str
+    _: KW_ONLY
     source: str
     prefixes: tuple[str, ...]
     classes: tuple[str, ...]

@@ -1,7 +1,7 @@
 """Defines a resource as it is wanted and as it is live. `pic.model.published` has the lists."""
 
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import KW_ONLY, dataclass, field
 from typing import Any
 
 from pic.core.errors import PangolinError
@@ -86,6 +86,7 @@ class Wanted(HostOrPort):
 
     host: str
     nice_id: str
+    _: KW_ONLY
     domain_id: str
     subdomain: str | None
     targets: tuple[Backend, ...]

@@ -287,10 +287,10 @@ def test_destroy_shows_what_it_deletes_and_asks(
     root, api, engines = map(request.getfixturevalue, ("root", "api", "engines"))
     expected = 0 if typed == "y\n" else 3
     fill_cluster(api, [ingress("web", HOST)], live_object(HOST))
-    imported = Outcome({"import": [urn(HOST)], "update": [urn(HOST)]})
+    imported = Outcome(steps={"import": [urn(HOST)], "update": [urn(HOST)]})
     engines(
         engine := FakeEngine(
-            root, None, None, imported, Outcome({"delete": [urn(HOST)]}), Outcome()
+            root, None, None, imported, Outcome(steps={"delete": [urn(HOST)]}), Outcome()
         )
     )
     err = at_terminal(monkeypatch, typed)

@@ -43,7 +43,7 @@ def read_report(path: Path) -> dict[str, Any]:
 def test_up_prints_the_changes_and_what_was_done(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
-    creating = Outcome({"create": [urn(HOST)]}, warnings=["take care"])
+    creating = Outcome(steps={"create": [urn(HOST)]}, warnings=["take care"])
     engines(FakeEngine(root, None, None, creating))
 
     code, out, err = run_pic(capsys, "up", "--report", "report.json")
@@ -98,7 +98,7 @@ def test_failures_of_one_cause_are_one_line(
 ) -> None:
     del root
     hosts = [f"h{number}.org" for number in range(7)]
-    outcome = Outcome({"create": [urn(host) for host in hosts]})
+    outcome = Outcome(steps={"create": [urn(host) for host in hosts]})
     for host in hosts:
         outcome.add_line(failure_event(host))
         outcome.add_line(
@@ -115,7 +115,7 @@ def test_failures_of_one_cause_are_one_line(
 def test_failed_resources_are_reported_with_their_class(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
-    outcome = Outcome({"create": [urn(HOST), urn("b.org"), urn("c.org")]})
+    outcome = Outcome(steps={"create": [urn(HOST), urn("b.org"), urn("c.org")]})
     for host, words in ((HOST, "HTTP 429"), ("b.org", '"b" is invalid: é')):
         outcome.add_line(failure_event(host))
         outcome.add_line(message_event("error", words, urn(host)))
@@ -154,7 +154,7 @@ def test_a_refusal_is_reported_and_its_digest_allows_the_changes(
     root: Path, capsys: Capture, engines: UseEngine, api: Api
 ) -> None:
     fill_cluster(api, [deselected_ingress(OLD)], live_object(OLD))
-    engines(FakeEngine(root, None, None, Outcome(), Outcome({"delete": [urn(OLD)]})))
+    engines(FakeEngine(root, None, None, Outcome(), Outcome(steps={"delete": [urn(OLD)]})))
 
     answer = run_pic(capsys, "up", "--report", "report.json")
 
@@ -178,7 +178,7 @@ def test_used_digests_in_other_places_do_not_hide_an_approval(
     api: Api, root: Path, capsys: Capture, engines: UseEngine, place: str
 ) -> None:
     fill_cluster(api, [deselected_ingress(OLD)], live_object(OLD))
-    engines(FakeEngine(root, None, None, Outcome(), Outcome({"delete": [urn(OLD)]})))
+    engines(FakeEngine(root, None, None, Outcome(), Outcome(steps={"delete": [urn(OLD)]})))
     given = {"setting": "aa", "variable": "bb", "flag": "cc"}
     given[place] = digest_in(run_pic(capsys, "up")[2])
     flags = (f"--config=acknowledge={given['setting']}", f"--acknowledge={given['flag']}")

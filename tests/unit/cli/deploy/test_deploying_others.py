@@ -54,7 +54,7 @@ def test_a_preview_warns_of_objects_that_the_engine_would_replace(
     root: Path, capsys: Capture, engines: UseEngine, api: Api
 ) -> None:
     fill_cluster(api, [ingress("web", HOST)], live_object(HOST))
-    replacing = Outcome({"delete-replaced": [urn(HOST)], "create-replacement": [urn(HOST)]})
+    replacing = Outcome(steps={"delete-replaced": [urn(HOST)], "create-replacement": [urn(HOST)]})
     engines(FakeEngine(root, {}, None, replacing))
 
     code, _, err = run_pic(capsys, "preview")
@@ -64,7 +64,9 @@ def test_a_preview_warns_of_objects_that_the_engine_would_replace(
 
 
 def test_a_preview_prints_the_report_and_fails_for_a_rejected_host(root, capsys, engines):
-    rejected = Outcome(CREATING.steps, failed_urns=[urn(HOST)], errors={urn(HOST): ["is invalid"]})
+    rejected = Outcome(
+        steps=CREATING.steps, failed_urns=[urn(HOST)], errors={urn(HOST): ["is invalid"]}
+    )
     engines(FakeEngine(root, {}, None, rejected, Outcome()))
 
     code, out, err = run_pic(capsys, "preview")
@@ -143,8 +145,8 @@ def test_a_destroy_is_refused_first_and_then_prints_what_it_deleted(
     root: Path, capsys: Capture, engines: UseEngine, api: Api
 ) -> None:
     fill_cluster(api, [], live_object(OLD))
-    deleted = Outcome({"delete": [urn(OLD)]})
-    engines(FakeEngine(root, {}, None, Outcome({"same": [urn(OLD)]}), deleted, Outcome()))
+    deleted = Outcome(steps={"delete": [urn(OLD)]})
+    engines(FakeEngine(root, {}, None, Outcome(steps={"same": [urn(OLD)]}), deleted, Outcome()))
 
     refused = run_pic(capsys, "destroy")
     assert complains(refused, 3, OLD, "pic destroy --acknowledge")

@@ -132,7 +132,7 @@ def test_a_run_looks_whether_removed_hosts_are_gone(capsys: Capture, publisher: 
 @pytest.mark.parametrize(("operation", "is_told"), [("create", True), ("same", False)])
 def test_only_a_step_of_the_engine_is_told_as_a_change(capsys, publisher, operation, is_told):
     context = publisher.read_context()
-    outcome = Outcome({operation: [f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{HOST}"]})
+    outcome = Outcome(steps={operation: [f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{HOST}"]})
 
     conclusion.report_result(
         conclusion.Output(OPTIONS, {}), context, DeployResult(context.changes, outcome)

@@ -41,7 +41,7 @@ def publisher(tmp_path, monkeypatch):
 @pytest.fixture
 def up(publisher, tmp_path, monkeypatch, capsys):
     def up(steps):
-        use_engine(monkeypatch, FakeEngine(tmp_path, {}, None, *[Outcome(steps)] * 2))
+        use_engine(monkeypatch, FakeEngine(tmp_path, {}, None, *[Outcome(steps=steps)] * 2))
         code, out, err = run_pic(capsys, "up", "--report", "up.json", **publisher.environment)
         assert code == 0, err
         return out, json.loads((tmp_path / "up.json").read_text())

@@ -15,7 +15,7 @@ from tests.support.deploying import CREATED, OLD, Capture, UseEngine
 from tests.support.fakes import HOST, FailingEngine, FakeEngine, run_pic
 from tests.support.wording import says
 
-ADOPTED = Outcome({"import": [urn(OLD)], "create": [urn(HOST)]})
+ADOPTED = Outcome(steps={"import": [urn(OLD)], "create": [urn(HOST)]})
 CHANGES = (*CREATED, OLD, "prod/web", STILL_SERVED)
 
 
@@ -35,7 +35,7 @@ def report_of(path: Path) -> tuple[object, object, object]:
 def test_a_run_reports_what_all_of_its_passes_did(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
-    engines(FakeEngine(root, None, None, ADOPTED, Outcome({"delete": [urn(OLD)]})))
+    engines(FakeEngine(root, None, None, ADOPTED, Outcome(steps={"delete": [urn(OLD)]})))
 
     answer = run_pic(capsys, "up", "--report", "report.json")
 
@@ -57,7 +57,7 @@ def test_a_run_whose_last_pass_does_nothing_counts_as_changed(
 def test_the_log_has_what_all_passes_did_to_an_object_in_order(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
-    engines(FakeEngine(root, None, None, ADOPTED, Outcome({"delete": [urn(OLD)]})))
+    engines(FakeEngine(root, None, None, ADOPTED, Outcome(steps={"delete": [urn(OLD)]})))
 
     _, _, log = run_pic(capsys, "up", "--log-format", "json")
 

@@ -49,7 +49,15 @@ def test_a_terminal_gets_the_reason_once(capsys: Capture, monkeypatch: pytest.Mo
         snapshot=replace(usual.snapshot, unread={"pihole": UnresponsiveTarget("", UNREACHABLE)}),
         plan=replace(usual.plan, unread=(ReadFailure("pihole", UNREACHABLE),)),
     )
-    held = Held("a.example.com", Verdict.WEAKENED, "prod", "login", "public", "why", "0123abcd")
+    held = Held(
+        "a.example.com",
+        Verdict.WEAKENED,
+        "prod",
+        old="login",
+        new="public",
+        reason="why",
+        digest="0123abcd",
+    )
     result = DeployResult(replace(usual.changes, held=(held,)), None, {"pihole": UNREACHABLE})
 
     with pytest.raises(TargetError) as caught:

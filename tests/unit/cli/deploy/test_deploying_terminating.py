@@ -79,7 +79,7 @@ def test_up_tells_what_is_still_being_deleted_when_it_has_nothing_to_do(
     fill_cluster(api, [], going())
     api.set_objects(REGISTER, *register_after_it_went())
     context = make_context((), (), Settings(cluster_id=CLUSTER))
-    kept = OperatorObject("prod", NAME, "old", HOST, going=Deletion())
+    kept = OperatorObject("prod", NAME, "old", host=HOST, going=Deletion())
     digest = fingerprint.compute_digest(context.plan, context.settings, (kept,))
     engine = FakeEngine(root, {**outputs_of(context, cluster=CLUSTER), "digest": digest})
     engines(engine)

@@ -18,7 +18,9 @@ def engine(root, api, engines):
     """A is to be blocked, B is new, and only the state has C."""
     blocked = mistyped(ingress("web", A, block_access="true"))
     fill_cluster(api, [blocked, ingress("new", B)], live_object(A, name="pic-a"))
-    engine = FakeEngine(root, {}, make_state(wanted(A), wanted(C)), Outcome({"update": [urn(A)]}))
+    engine = FakeEngine(
+        root, {}, make_state(wanted(A), wanted(C)), Outcome(steps={"update": [urn(A)]})
+    )
     engines(engine)
     return engine
 

@@ -37,7 +37,7 @@ def context(
     notices: Sequence[Notice] = (),
     ingresses: Sequence[Ingress] = (),
 ) -> LogContext:
-    plan = Plan(resources, tuple(records), tuple(notices))
+    plan = Plan(resources=resources, records=tuple(records), notices=tuple(notices))
     return LogContext(plan, changes, ingresses)
 
 
@@ -68,7 +68,7 @@ def test_each_resource_that_the_engine_changed_is_one_line() -> None:
     }
 
     lines = run_log.build_outcome_lines(
-        Outcome(steps), context(wanted(A), wanted(B), changes=changes)
+        Outcome(steps=steps), context(wanted(A), wanted(B), changes=changes)
     )
 
     assert lines == (
@@ -82,7 +82,7 @@ def test_each_resource_that_the_engine_changed_is_one_line() -> None:
 def test_a_replacement_is_one_line() -> None:
     steps = {op: [urn(A)] for op in ("create-replacement", "replace", "delete-replaced")}
 
-    assert run_log.build_outcome_lines(Outcome(steps), context(wanted(A))) == (
+    assert run_log.build_outcome_lines(Outcome(steps=steps), context(wanted(A))) == (
         LogLine(INFO, "resource updated", fields(A)),
     )
 
@@ -98,13 +98,13 @@ def test_a_replacement_is_one_line() -> None:
 def test_the_ingresses_of_an_object_are_its_owners_or_the_one_in_its_labels(
     resource: Resource, ingress: str
 ) -> None:
-    lines = run_log.build_outcome_lines(Outcome({"create": [urn(A)]}), context(resource))
+    lines = run_log.build_outcome_lines(Outcome(steps={"create": [urn(A)]}), context(resource))
 
     assert lines == (LogLine(INFO, "resource created", {**fields(A), "ingress": ingress}),)
 
 
 def test_each_failure_is_an_error_and_its_ingress_gets_a_line_with_all_of_them() -> None:
-    outcome = Outcome({"create": [urn(A)], "update": [urn(B)]})
+    outcome = Outcome(steps={"create": [urn(A)], "update": [urn(B)]})
     add_failure(outcome, urn(A), A, "HTTP 429")
     add_failure(outcome, urn(B), B, "no")
 
@@ -120,7 +120,7 @@ def test_each_failure_is_an_error_and_its_ingress_gets_a_line_with_all_of_them()
 
 
 def test_a_resource_that_could_not_be_read_is_an_error() -> None:
-    outcome = add_failure(Outcome({"refresh": [urn(A)]}), urn(A), A, "gone")
+    outcome = add_failure(Outcome(steps={"refresh": [urn(A)]}), urn(A), A, "gone")
 
     assert run_log.build_outcome_lines(outcome, context(wanted(A))) == (
         LogLine(ERROR, "resource failed", fields(A, operation="read", error="gone")),
@@ -160,7 +160,7 @@ def test_dns_records_have_the_messages_and_fields_of_the_pi_hole_operator() -> N
     }
 
     lines = run_log.build_outcome_lines(
-        Outcome(steps), context(records=[six, new], changes=changes, ingresses=[annotated])
+        Outcome(steps=steps), context(records=[six, new], changes=changes, ingresses=[annotated])
     )
 
     assert lines == (
@@ -182,7 +182,7 @@ def test_dns_records_have_the_messages_and_fields_of_the_pi_hole_operator() -> N
 )
 def test_the_register_names_the_deleted_source_of_a_deleted_record(source, ingress) -> None:
     remembered = {f"{A}/A": RecordEntry(f"{A}/A", "192.0.2.7", "prod", source=source)}
-    outcome = Outcome({"delete": [record_urn(f"{A}/A")]})
+    outcome = Outcome(steps={"delete": [record_urn(f"{A}/A")]})
 
     lines = run_log.build_outcome_lines(outcome, replace(context(), remembered=remembered))
 
@@ -193,7 +193,7 @@ def test_the_old_address_is_empty_if_pi_hole_was_not_read() -> None:
     steps = {"update": [record_urn(f"{A}/A"), record_urn("b.org/A")]}
 
     lines = run_log.build_outcome_lines(
-        Outcome(steps), context(records=[Record(A, "192.0.2.7", ())])
+        Outcome(steps=steps), context(records=[Record(A, "192.0.2.7", ())])
     )
 
     assert [line.fields for line in lines] == [
@@ -204,7 +204,7 @@ def test_the_old_address_is_empty_if_pi_hole_was_not_read() -> None:
 
 def test_an_error_of_pi_hole_is_logged_with_the_operation() -> None:
     name = record_urn(f"{A}/A")
-    outcome = add_failure(Outcome({"create": [name]}), name, A, "HTTP 429")
+    outcome = add_failure(Outcome(steps={"create": [name]}), name, A, "HTTP 429")
 
     assert run_log.build_outcome_lines(
         outcome, context(records=[Record(A, "192.0.2.7", (SHOP,))])
@@ -238,7 +238,7 @@ def test_each_ingress_that_the_run_changes_something_for_has_one_line_at_the_sta
 
 
 def test_an_update_that_is_not_counted_is_not_logged() -> None:
-    outcome = Outcome({"update": [urn(A), urn(B)]})
+    outcome = Outcome(steps={"update": [urn(A), urn(B)]})
     uncounted = counting.find_state_only_updates(DeployResult(NOTHING, outcome, unexpected=(B,)))
 
     lines = run_log.build_outcome_lines(

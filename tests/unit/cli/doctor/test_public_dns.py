@@ -36,7 +36,11 @@ class Zone:
 
 
 def plan_of(*hosts: str) -> Plan:
-    return Plan(tuple(Resource(it, "prod", "web", (), {}, Spec()) for it in hosts))
+    return Plan(
+        resources=tuple(
+            Resource(it, "prod", "web", owners=(), labels={}, spec=Spec()) for it in hosts
+        )
+    )
 
 
 def examine(plan: Plan, zone: Zone, settings: Settings = NAMED) -> list[Finding]:
@@ -94,9 +98,11 @@ def test_an_internal_address_of_the_api_is_not_compared(host: str) -> None:
 
 def test_nothing_is_asked_without_a_public_host_or_an_address_of_pangolin() -> None:
     zone, plan = Zone({}), plan_of("tcp:5432", "*.home.test", "web.example.com")
-    private = Resource(WEB, "prod", "web", (), {}, Spec(access=Access(private=True)))
+    private = Resource(
+        WEB, "prod", "web", owners=(), labels={}, spec=Spec(access=Access(private=True))
+    )
 
-    assert examine(Plan((*plan.resources, private)), zone) == []
+    assert examine(Plan(resources=(*plan.resources, private)), zone) == []
     assert examine(plan_of(WEB), zone, Settings()) == []
     assert zone.asked == set()
 

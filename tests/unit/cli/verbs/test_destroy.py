@@ -37,8 +37,8 @@ FOREIGN = "printer.lan"
 def engine(root: Path, api: Api, engines: UseEngine) -> FakeEngine:
     """An engine that can delete the only host of the cluster."""
     fill_cluster(api, [ingress("web", HOST)], live_object(HOST))
-    imported = Outcome({"import": [urn(HOST)], "update": [urn(HOST)]})
-    made = FakeEngine(root, None, None, imported, Outcome({"delete": [urn(HOST)]}), Outcome())
+    imported = Outcome(steps={"import": [urn(HOST)], "update": [urn(HOST)]})
+    made = FakeEngine(root, None, None, imported, Outcome(steps={"delete": [urn(HOST)]}), Outcome())
     engines(made)
     return made
 

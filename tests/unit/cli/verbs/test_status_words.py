@@ -26,9 +26,11 @@ def said(shown):
 
 
 def test_remedies_are_whole() -> None:
-    report = StatusReport((StatusRow(HOST, "prod", "web", ReadyState.ERROR, message=LONG),))
+    report = StatusReport(
+        (StatusRow(HOST, "prod", "web", readiness=ReadyState.ERROR, message=LONG),)
+    )
     asked = {"state": "refused", "host": HOST, "namespace": "prod", "ingress": "web"}
-    shown = Shown(report, asked=[{**asked, "reason": "", "message": LONG}], is_direct=True)
+    shown = Shown(report=report, asked=[{**asked, "reason": "", "message": LONG}], is_direct=True)
 
     assert said(shown).count(LONG) == 2
 
@@ -46,10 +48,10 @@ def test_a_hold_is_shown_once(tmp_path) -> None:
 
     text = said(
         Shown(
-            StatusReport(),
-            now.plan.held,
-            now.plan.sources,
-            asked,
+            report=StatusReport(),
+            held=now.plan.held,
+            sources=now.plan.sources,
+            asked=asked,
             labels=label_hosts(now.plan.statuses),
         )
     )
@@ -65,8 +67,8 @@ def test_a_narrow_screen_splits_no_url() -> None:
             host,
             "team-a",
             "web",
-            ReadyState.READY,
-            "Ready",
+            readiness=ReadyState.READY,
+            phase="Ready",
             url=url,
             binding="Created",
             access="login",
@@ -74,17 +76,19 @@ def test_a_narrow_screen_splits_no_url() -> None:
         for host, url in urls.items()
     )
 
-    text = Shown(StatusReport(rows)).format_text("", View(width=80))
+    text = Shown(report=StatusReport(rows)).format_text("", View(width=80))
 
     assert [it for it in text.split() if "://" in it] == ["http://b.example.com"]
     assert urls.keys() <= set(text.split())
-    assert "https://docs.example.com" in said(Shown(StatusReport(rows)))
+    assert "https://docs.example.com" in said(Shown(report=StatusReport(rows)))
 
 
 def test_a_source_is_named_with_its_kind() -> None:
     asked = {"state": "refused", "host": "udp:27015", "namespace": "team-a", "reason": ""}
 
-    text = said(Shown(StatusReport(), asked=[{**asked, "ingress": "Service/game", "message": ""}]))
+    text = said(
+        Shown(report=StatusReport(), asked=[{**asked, "ingress": "Service/game", "message": ""}])
+    )
 
     assert "Service team-a/game" in text
     assert "INGRESS" not in text
@@ -99,11 +103,17 @@ def test_a_kept_host_is_kept_in_both_tables(tmp_path) -> None:
         now = gather_context(
             now.config, Reading(now.snapshot, now.transport, now.detail_reader), FullDecisionLog
         )
-    report = StatusReport((StatusRow(HOST, "prod", "web", ReadyState.READY),))
+    report = StatusReport((StatusRow(HOST, "prod", "web", readiness=ReadyState.READY),))
     asked = list(accounts.serialise_unexposed_hosts(now.plan, now.changes))
 
     lines = said(
-        Shown(report, (), now.plan.sources, asked, labels=label_hosts(now.plan.statuses))
+        Shown(
+            report=report,
+            held=(),
+            sources=now.plan.sources,
+            asked=asked,
+            labels=label_hosts(now.plan.statuses),
+        )
     ).splitlines()
 
     assert ["kept" in line.partition(HOST)[0] for line in lines if HOST in line] == [True, True]

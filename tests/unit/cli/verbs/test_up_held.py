@@ -49,7 +49,7 @@ def read_report(path: Path) -> dict[str, Any]:
 def test_everything_else_is_deployed_and_exit_code_8_says_that_something_waits(
     root: Path, capsys: Capture, engines: UseEngine, flags: list[str], code: int
 ) -> None:
-    engines(FakeEngine(root, None, None, Outcome({"create": [urn(OTHER)]})))
+    engines(FakeEngine(root, None, None, Outcome(steps={"create": [urn(OTHER)]})))
 
     answer = run_pic(capsys, "up", "--report", "report.json", *flags)
 
@@ -78,8 +78,8 @@ def test_everything_else_is_deployed_and_exit_code_8_says_that_something_waits(
 
 
 def test_a_digest_lets_the_change_through(root: Path, capsys: Capture, engines: UseEngine) -> None:
-    creating = Outcome({"create": [urn(OTHER)]})
-    engines(FakeEngine(root, None, None, creating, Outcome({"update": [urn(HOST)]})))
+    creating = Outcome(steps={"create": [urn(OTHER)]})
+    engines(FakeEngine(root, None, None, creating, Outcome(steps={"update": [urn(HOST)]})))
     digest = digest_in(run_pic(capsys, "up")[1])
 
     code, out, err = run_pic(capsys, "up", "--acknowledge", f"0123456789abcdef,{digest}")
@@ -90,8 +90,8 @@ def test_a_digest_lets_the_change_through(root: Path, capsys: Capture, engines: 
 
 
 def test_a_second_flag_adds_its_digest(root: Path, capsys: Capture, engines: UseEngine) -> None:
-    creating = Outcome({"create": [urn(OTHER)]})
-    engines(FakeEngine(root, None, None, creating, Outcome({"update": [urn(HOST)]})))
+    creating = Outcome(steps={"create": [urn(OTHER)]})
+    engines(FakeEngine(root, None, None, creating, Outcome(steps={"update": [urn(HOST)]})))
     digest = digest_in(run_pic(capsys, "up")[1])
 
     assert run_pic(capsys, "up", "--acknowledge", digest, "--acknowledge", "0" * 16)[0] == 0
@@ -100,7 +100,7 @@ def test_a_second_flag_adds_its_digest(root: Path, capsys: Capture, engines: Use
 def test_a_run_that_fails_shows_what_is_held_too(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
-    outcome = Outcome({"create": [urn(OTHER)]})
+    outcome = Outcome(steps={"create": [urn(OTHER)]})
     outcome.add_line(failure_event(OTHER))
     outcome.add_line(message_event("error", "HTTP 429", urn(OTHER)))
     engines(FakeEngine(root, None, None, outcome))
@@ -201,7 +201,9 @@ def test_an_adopted_host_counts_once_in_the_text_and_twice_in_the_report(
     root: Path, capsys: Capture, engines: UseEngine, api: Api
 ) -> None:
     fill_cluster(api, [ingress("web", HOST, sso="true", **{"block-access": "true"})], deployed())
-    engines(FakeEngine(root, None, None, Outcome({"import": [urn(HOST)], "update": [urn(HOST)]})))
+    engines(
+        FakeEngine(root, None, None, Outcome(steps={"import": [urn(HOST)], "update": [urn(HOST)]}))
+    )
 
     _, out, _ = run_pic(capsys, "up", "--report", "report.json")
 
@@ -217,7 +219,7 @@ def test_the_last_line_counts_refused_hosts(
     refused["metadata"]["annotations"] = {"sso-roles": "Ops"}
     sources = [ingress("web", HOST), refused, *(ingress("other", it) for it in hosts)]
     fill_cluster(api, sources, deployed())
-    engines(FakeEngine(root, None, None, Outcome({"create": [urn(it) for it in hosts]})))
+    engines(FakeEngine(root, None, None, Outcome(steps={"create": [urn(it) for it in hosts]})))
 
     out = run_pic(capsys, "up")[1]
 

@@ -30,7 +30,7 @@ def up(capsys, *flags, **environment):
 def eventful(root, api, engines):
     sources = [ingress("web", HOST), ingress("other", OTHER), ingress("odd", "*")]
     fill_cluster(api, sources, deployed())
-    engines(FakeEngine(root, None, None, Outcome({"create": [urn(OTHER)]})))
+    engines(FakeEngine(root, None, None, Outcome(steps={"create": [urn(OTHER)]})))
 
 
 @pytest.mark.usefixtures("eventful")
@@ -55,7 +55,7 @@ def test_the_run_of_a_watcher_leaves_notices_and_holds_to_it(root, capsys, monke
 
 
 def test_only_the_report_repeats_the_hosts_that_failed(root, capsys, engines):
-    outcome = Outcome({"create": [urn(HOST)]})
+    outcome = Outcome(steps={"create": [urn(HOST)]})
     for event in (failure_event(HOST), message_event("error", "HTTP 429", urn(HOST))):
         outcome.add_line(event)
     engines(FakeEngine(root, None, None, outcome))

@@ -22,13 +22,18 @@ NOW = "2026-01-01T00:00:00Z"
 @pytest.mark.parametrize("age", [0, 600])
 def test_problems_ages_and_records_are_published(age):
     row = StatusRow(
-        "a.org", "red", "a", ReadyState.READY, knowledge={"paths": Knowledge(at=NOW)}, age=age
+        "a.org",
+        "red",
+        "a",
+        readiness=ReadyState.READY,
+        knowledge={"paths": Knowledge(at=NOW)},
+        age=age,
     )
     row = row.with_problems(make_not_in_force("it lacks the login").with_remedy(Deploy()))
     record = RecordRow("a.org", "A", ("red",), ("192.0.2.1",), "192.0.2.1")
-    shown = Shown(StatusReport((row,)), records=(record,))
+    shown = Shown(report=StatusReport((row,)), records=(record,))
 
-    content = document.dump(document.Status("prod", NOW, NOW, shown))
+    content = document.dump(document.Status(stack="prod", at=NOW, until=NOW, shown=shown))
 
     read = document.load(content).shown
     [same] = read.report.rows
@@ -56,10 +61,12 @@ def test_the_general_caveat_of_an_earlier_release_marks_each_row(is_quick):
 
 @pytest.mark.parametrize("is_direct", [True, False])
 def test_a_published_status_says_that_an_operators_access_was_not_checked(is_direct):
-    row = StatusRow("a.org", "red", "a", ReadyState.READY, access="login")
-    shown = Shown(StatusReport((row,)), is_direct=is_direct)
+    row = StatusRow("a.org", "red", "a", readiness=ReadyState.READY, access="login")
+    shown = Shown(report=StatusReport((row,)), is_direct=is_direct)
 
-    read = document.load(document.dump(document.Status("prod", NOW, NOW, shown))).shown
+    read = document.load(
+        document.dump(document.Status(stack="prod", at=NOW, until=NOW, shown=shown))
+    ).shown
 
     assert ("not checked" in read.format_text("", View())) != is_direct
 
@@ -68,7 +75,11 @@ def test_the_notice_that_a_problem_repeats_is_not_published():
     problem = make_not_in_force("it lacks the login")
 
     def stored(problem):
-        row = StatusRow("a.org", "red", "a", ReadyState.READY).with_problems(problem)
-        return document.dump(document.Status("prod", NOW, NOW, Shown(StatusReport((row,)))))
+        row = StatusRow("a.org", "red", "a", readiness=ReadyState.READY).with_problems(problem)
+        return document.dump(
+            document.Status(
+                stack="prod", at=NOW, until=NOW, shown=Shown(report=StatusReport((row,)))
+            )
+        )
 
     assert stored(replace(problem, repeats=Stop("Held", "it waits"))) == stored(problem)

@@ -15,13 +15,15 @@ def test_labels_are_stored_and_are_derived_for_an_older_status():
         HostOutcome("planned", Ending.EXPOSED),
     )
     shown = Shown(
-        StatusReport(),
-        [Held("held", Verdict.REMOVED, "red", "red", "", "why", "0" * 16)],
-        [SourceAccount(Ref("Ingress", "red", "a"), Ending.EXPOSED, hosts=outcomes)],
+        report=StatusReport(),
+        held=[
+            Held("held", Verdict.REMOVED, "red", old="red", new="", reason="why", digest="0" * 16)
+        ],
+        sources=[SourceAccount(Ref("Ingress", "red", "a"), Ending.EXPOSED, hosts=outcomes)],
         absent={"planned": "planned"},
         labels={state: state for state in ("held", "kept", "refused", "planned")},
     )
-    content = document.dump(document.Status("prod", "", "", shown))
+    content = document.dump(document.Status(stack="prod", at="", until="", shown=shown))
     older = json.loads(lzma.decompress(content))
     del older["status"]["shown"]["labels"]
 

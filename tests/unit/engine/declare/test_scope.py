@@ -123,7 +123,7 @@ def test_another_engine_and_the_setting_take_a_full_pass(
 
 
 def test_a_full_pass_is_due_after_a_day_and_reports_what_it_did_not_expect(tmp_path: Path) -> None:
-    surprise = Outcome({"update": [f"{URN}{TYPE}::{B}"], "same": [f"{URN}{TYPE}::{A}"]})
+    surprise = Outcome(steps={"update": [f"{URN}{TYPE}::{B}"], "same": [f"{URN}{TYPE}::{A}"]})
     recent = engine_of(tmp_path, deployment(targetedSince=NOW))
     old = engine_of(tmp_path, deployment(targetedSince="2026-11-27T12:00:00Z"), surprise)
 

@@ -204,7 +204,7 @@ def test_a_refusal_comes_before_any_pass_of_the_engine(tmp_path: Path) -> None:
 
 
 def replacing(host: str) -> Outcome:
-    return Outcome({"delete-replaced": [urn(host)], "create-replacement": [urn(host)]})
+    return Outcome(steps={"delete-replaced": [urn(host)], "create-replacement": [urn(host)]})
 
 
 def test_a_run_in_which_the_engine_would_do_more_than_the_plan_is_refused(tmp_path: Path) -> None:
@@ -233,7 +233,7 @@ def test_a_run_in_which_the_engine_would_do_more_than_the_plan_is_refused(tmp_pa
 
 
 @pytest.mark.parametrize(
-    "outcome", [replacing(A), replacing(B), replacing(C), Outcome({"update": [urn(A)]})]
+    "outcome", [replacing(A), replacing(B), replacing(C), Outcome(steps={"update": [urn(A)]})]
 )
 def test_a_run_in_which_the_engine_would_do_little_more_than_the_plan_continues(
     tmp_path: Path, outcome: Outcome
@@ -290,7 +290,7 @@ def test_a_removal_of_a_planned_object_is_unplanned() -> None:
     context = make_context((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),))
 
     assert repair.find_unplanned_removals(
-        context.snapshot, context.plan, Outcome({"delete": [urn(A), urn(B)]})
+        context.snapshot, context.plan, Outcome(steps={"delete": [urn(A), urn(B)]})
     ) == (make_live(wanted(A)),)
 
 

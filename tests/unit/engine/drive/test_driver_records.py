@@ -78,7 +78,7 @@ def make_context(
 ) -> RunContext:
     hosts = ",".join(wanted) if managed is None else managed
     ingress = Ingress("prod", "web", "uid-1", annotations={MANAGED_HOSTS: hosts})
-    snapshot = Snapshot(CLUSTER, (ingress,), records=records)
+    snapshot = Snapshot(CLUSTER, ingresses=(ingress,), records=records)
     if records is None:
         snapshot = replace(
             snapshot, unread={"pihole": UnresponsiveTarget("http://pi.hole", NO_ANSWER)}
@@ -130,7 +130,9 @@ def unmarked(
     """Return a context in which only the state says which records in Pi-hole are ours."""
     annotations = {"pihole.io/register": "true", "pihole.io/hosts": wanted}
     records = tuple(LiveRecord(host, IP, ours=legacy, legacy=legacy) for host in hosts)
-    snapshot = Snapshot(CLUSTER, (Ingress("prod", "web", "uid-1", annotations=annotations),))
+    snapshot = Snapshot(
+        CLUSTER, ingresses=(Ingress("prod", "web", "uid-1", annotations=annotations),)
+    )
     snapshot = replace(snapshot, records=records)
     plan = build_plan(snapshot, settings, STACK, OURS)
     changes = comparing.compute_changes(
@@ -257,9 +259,9 @@ def moved_pihole(root: Path, *outcomes: Outcome) -> tuple[FakeEngine, RunContext
 def test_records_move_to_another_pihole_in_two_passes(tmp_path: Path) -> None:
     engine, context = moved_pihole(
         tmp_path,
-        Outcome({"same": ["one"]}),
-        Outcome({"refresh": ["one"]}),
-        Outcome({"create": ["two"]}),
+        Outcome(steps={"same": ["one"]}),
+        Outcome(steps={"refresh": ["one"]}),
+        Outcome(steps={"create": ["two"]}),
     )
 
     result = driving.up(engine, context, ignore)
@@ -271,7 +273,7 @@ def test_records_move_to_another_pihole_in_two_passes(tmp_path: Path) -> None:
         ("refresh", f"urn::{RECORD_TYPE}::{A}/A"),
         ("up", declared),
     ]
-    assert result.outcome == Outcome({"same": ["one"], "refresh": ["one"], "create": ["two"]})
+    assert result.outcome == Outcome(steps={"same": ["one"], "refresh": ["one"], "create": ["two"]})
 
 
 @pytest.mark.parametrize("passes", [1, 2])

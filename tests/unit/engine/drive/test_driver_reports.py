@@ -20,8 +20,8 @@ from tests.support.fakes import FailingEngine, FakeEngine, outputs_of
 from tests.support.hooks import OneObjectTransport, hook_args, inputs
 from tests.support.wording import says
 
-ADOPTED = Outcome({"import": [urn(B)], "create": [urn(C)]}, done=frozenset({B, C}))
-DELETED = Outcome({"delete": [urn(B)]}, done=frozenset({B}))
+ADOPTED = Outcome(steps={"import": [urn(B)], "create": [urn(C)]}, done=frozenset({B, C}))
+DELETED = Outcome(steps={"delete": [urn(B)]}, done=frozenset({B}))
 
 
 def run_with_stray(root: Path, *outcomes: Outcome, kind: type[FakeEngine]) -> DeployResult:
@@ -35,7 +35,7 @@ def test_the_result_has_what_an_adopting_pass_and_the_deployment_did(tmp_path: P
     outcome = run_with_stray(tmp_path, ADOPTED, DELETED, kind=FakeEngine).outcome
 
     assert outcome == Outcome(
-        {"import": [urn(B)], "create": [urn(C)], "delete": [urn(B)]}, done=frozenset({B, C})
+        steps={"import": [urn(B)], "create": [urn(C)], "delete": [urn(B)]}, done=frozenset({B, C})
     )
     assert outcome.changed == {"import": 1, "create": 1, "delete": 1}
 
@@ -60,18 +60,21 @@ def test_the_result_of_a_deployment_that_cannot_start_has_what_the_adopting_pass
 
 def test_the_result_of_a_destroy_has_what_it_imported(tmp_path: Path) -> None:
     context = context_to_destroy(A, B)
-    imported, deleted = Outcome({"import": [urn(B)]}), Outcome({"delete": [urn(A), urn(B)]})
+    imported, deleted = (
+        Outcome(steps={"import": [urn(B)]}),
+        Outcome(steps={"delete": [urn(A), urn(B)]}),
+    )
     outcomes = imported, deleted, Outcome()
     engine = FakeEngine(tmp_path, outputs_of(context), make_state(wanted(A)), *outcomes)
 
     outcome = driver.destroy(engine, context, ignore).outcome
 
-    assert outcome == Outcome({"import": [urn(B)], "delete": [urn(A), urn(B)]})
+    assert outcome == Outcome(steps={"import": [urn(B)], "delete": [urn(A), urn(B)]})
 
 
 def test_a_destroy_that_cannot_start_after_its_import_is_in_the_result(tmp_path: Path) -> None:
     context = context_to_destroy(A)
-    imported = Outcome({"import": [urn(A)]})
+    imported = Outcome(steps={"import": [urn(A)]})
 
     result = driver.destroy(FailingEngine(tmp_path, {}, None, imported), context, ignore)
 
@@ -80,7 +83,7 @@ def test_a_destroy_that_cannot_start_after_its_import_is_in_the_result(tmp_path:
 
 def outcome_of(operation: str, host: str, warning: str) -> Outcome:
     """Return the outcome of a pass that changed a host and failed with another."""
-    outcome = Outcome({operation: [urn(host)]}, done=frozenset({host}), warnings=[warning])
+    outcome = Outcome(steps={operation: [urn(host)]}, done=frozenset({host}), warnings=[warning])
     outcome.add_line(failure_event(C))
     outcome.add_line(message_event("error", f"{operation} failed", urn(C)))
     return outcome
@@ -90,7 +93,11 @@ def test_what_two_passes_say_counts_once() -> None:
     first, second = outcome_of("update", A, "take care"), outcome_of("update", A, "take care")
 
     assert second.merge_earlier(first) == Outcome(
-        {"update": [urn(A)]}, frozenset({A}), ["take care"], [urn(C)], {urn(C): ["update failed"]}
+        steps={"update": [urn(A)]},
+        done=frozenset({A}),
+        warnings=["take care"],
+        failed_urns=[urn(C)],
+        errors={urn(C): ["update failed"]},
     )
 
 
@@ -98,11 +105,11 @@ def test_the_failures_of_two_passes_are_in_the_result_and_neither_pass_changes()
     first, second = outcome_of("create", A, "one"), outcome_of("update", A, "two")
 
     assert second.merge_earlier(first) == Outcome(
-        {"create": [urn(A)], "update": [urn(A)]},
-        frozenset({A}),
-        ["one", "two"],
-        [urn(C)],
-        {urn(C): ["create failed", "update failed"]},
+        steps={"create": [urn(A)], "update": [urn(A)]},
+        done=frozenset({A}),
+        warnings=["one", "two"],
+        failed_urns=[urn(C)],
+        errors={urn(C): ["create failed", "update failed"]},
     )
     assert second == outcome_of("update", A, "two")
     assert first == outcome_of("create", A, "one")

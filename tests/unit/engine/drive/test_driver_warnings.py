@@ -44,7 +44,7 @@ def warned(
     return replace(
         context,
         transport=transport,
-        plan=Plan(context.plan.resources, notices=notices),
+        plan=Plan(resources=context.plan.resources, notices=notices),
         snapshot=replace(context.snapshot, ingresses=(Ingress("prod", "web", "uid-1"),)),
     )
 

@@ -150,7 +150,10 @@ def test_a_run_saves_its_state_once_and_reports_progress_for_each_event() -> Non
 
     outcome = engine.up(empty_program)
 
-    assert (outcome, progress) == (Outcome({"create": [urn(A)]}, done=frozenset({A})), [0, 1, 1])
+    assert (outcome, progress) == (
+        Outcome(steps={"create": [urn(A)]}, done=frozenset({A})),
+        [0, 1, 1],
+    )
     assert cli.command_lines == [
         "up --yes --skip-preview --client=HERE --exec-kind auto.inline --stack prod"
     ]

@@ -11,7 +11,9 @@ from tests.support.fakes import FakeEngine, unchanged_context
 
 
 def rejecting(operation, resource):
-    return Outcome({operation: [resource]}, failed_urns=[resource], errors={resource: ["denied"]})
+    return Outcome(
+        steps={operation: [resource]}, failed_urns=[resource], errors={resource: ["denied"]}
+    )
 
 
 def deployed(*hosts):
@@ -23,7 +25,7 @@ def declared(engine):
 
 
 def test_a_removal_behind_a_failure_is_found_and_the_failed_host_is_not_removed(tmp_path):
-    rest = Outcome({"delete": [urn(A)], "replace": [urn(B)]})
+    rest = Outcome(steps={"delete": [urn(A)], "replace": [urn(B)]})
     engine = FakeEngine(tmp_path, {}, None, rejecting("update", urn(A)), rest)
 
     outcome = run_preview(engine, deployed(A, B)).outcome
@@ -63,8 +65,8 @@ def test_many_rejected_new_hosts_take_few_attempts(tmp_path):
 def test_only_stale_hosts_are_refreshed_and_one_of_them_fails_alone(tmp_path):
     answers = (
         rejecting("refresh", urn(A)),
-        Outcome({"create": [urn(B)]}),
-        Outcome({"delete": [urn(A), urn(B)], "update": [urn(C)]}),
+        Outcome(steps={"create": [urn(B)]}),
+        Outcome(steps={"delete": [urn(A), urn(B)], "update": [urn(C)]}),
     )
     engine = FakeEngine(tmp_path, {}, None, *answers)
 

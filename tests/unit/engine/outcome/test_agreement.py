@@ -24,7 +24,7 @@ CONTEXT = make_context(
     ],
 )
 def test_each_host_needs_a_step_of_the_planned_kind(steps, expected):
-    outcome = Outcome({operation: [*map(urn, hosts)] for operation, hosts in steps.items()})
+    outcome = Outcome(steps={operation: [*map(urn, hosts)] for operation, hosts in steps.items()})
 
     assert compare_with_plan(CONTEXT, Preview(outcome), ()) == expected
 

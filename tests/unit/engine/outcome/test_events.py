@@ -35,7 +35,7 @@ def test_steps_are_grouped_by_operation_in_the_order_in_which_they_begin() -> No
     )
 
     assert outcome == Outcome(
-        {
+        steps={
             "create": [urn(B), urn(A)],
             "create-replacement": [urn(C)],
             "same": [f"{URN}pulumi:pulumi:Stack::pic-prod"],

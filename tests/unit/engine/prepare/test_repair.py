@@ -27,7 +27,7 @@ def stale(
 ) -> tuple[str, ...]:
     snapshot = Snapshot("cluster-1", live=live)
     return repair.find_stale_urns(
-        snapshot, Plan((resource,)), state, owner_references=owner_references
+        snapshot, Plan(resources=(resource,)), state, owner_references=owner_references
     )
 
 
@@ -114,10 +114,10 @@ def adopted(resource: Resource, name: str) -> Resource:
 def test_a_stray_takes_the_name_of_its_host_if_that_is_free() -> None:
     """The planned object of that host waits, so that there are never two."""
     old = replace(wanted(A, "team"), name="old")
-    plan = Plan((wanted(A), wanted(B)))
+    plan = Plan(resources=(wanted(A), wanted(B)))
 
     assert repair.with_imported_hosts(plan, [make_live(old)], StackState()) == Plan(
-        (adopted(old, A), wanted(B))
+        resources=(adopted(old, A), wanted(B))
     )
 
 
@@ -126,8 +126,10 @@ def test_a_stray_whose_name_is_taken_has_its_key_in_its_name() -> None:
     nameless = replace(wanted(C), spec=Spec())
     strays = [make_live(one), make_live(two), replace(make_live(nameless), host="")]
 
-    assert repair.with_imported_hosts(Plan((wanted(A),)), strays, make_state(wanted(A))) == Plan(
-        (
+    assert repair.with_imported_hosts(
+        Plan(resources=(wanted(A),)), strays, make_state(wanted(A))
+    ) == Plan(
+        resources=(
             adopted(nameless, "/prod/pic-c"),
             wanted(A),
             adopted(one, f"{A}/prod/one"),
@@ -135,7 +137,7 @@ def test_a_stray_whose_name_is_taken_has_its_key_in_its_name() -> None:
         )
     )
     assert repair.with_imported_hosts(Plan(), strays[:2], StackState()) == Plan(
-        (adopted(one, A), adopted(two, f"{A}/prod/two"))
+        resources=(adopted(one, A), adopted(two, f"{A}/prod/two"))
     )
 
 

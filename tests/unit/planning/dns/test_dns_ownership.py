@@ -51,7 +51,7 @@ def decided(
 ) -> Snapshot:
     snapshot = Snapshot(
         "cluster-id",
-        ingresses,
+        ingresses=ingresses,
         records=(live,),
         registers={"pic.prod": register},
         state=state,

@@ -14,7 +14,15 @@ def addresses(*status, class_name="traefik", annotation=None, **values):
     settings, _ = parse({"targets": "pihole", "controllers": [TRAEFIK], **values}, {})
     annotations = {REGISTER: "true"} | ({TARGET_IP: annotation} if annotation else {})
     ingress = Ingress(
-        "red", "web", "1", "", class_name, {}, annotations, (Rule(HOST),), addresses=status
+        "red",
+        "web",
+        "1",
+        created="",
+        class_name=class_name,
+        labels={},
+        annotations=annotations,
+        rules=(Rule(HOST),),
+        addresses=status,
     )
     (request,) = collect_requests(Snapshot(ingresses=(ingress,)), settings, NoticeLog()).requests
     return request.addresses

@@ -285,7 +285,7 @@ def test_one_offline_site_of_two(stack):
 
 
 def test_a_rejected_write_is_the_cause():
-    host = Explanation(HOST, Ending.EXPOSED, Stop(), failure="400 not today")
+    host = Explanation(HOST, ending=Ending.EXPOSED, stop=Stop(), failure="400 not today")
 
     [step] = Chains(Snapshot(), Settings(), NOT_LISTED).trace_host(host, None)
 

@@ -30,7 +30,14 @@ def explainer(snapshot: Snapshot, settings: Settings | None = None) -> Explainer
     memory = assemble_memory(snapshot, OURS, settings)
     planned = plan(snapshot, settings, log=log)
     changes = comparing.compute_changes(snapshot, planned, STACK, memory)
-    return Explainer(snapshot, settings, planned, changes, log, memory.register.hosts)
+    return Explainer(
+        snapshot=snapshot,
+        settings=settings,
+        plan=planned,
+        changes=changes,
+        log=log,
+        register=memory.register.hosts,
+    )
 
 
 def explained(*ingresses: Ingress, host: str = A, **settings: object) -> Explanation:

@@ -33,7 +33,7 @@ def requesting(*hosts: str, namespace: str = "lab", name: str = "nas") -> Ingres
     rules = tuple(Rule(host) for host in hosts)
     annotations = {REGISTER: "true"}
     return Ingress(
-        namespace, name, f"uid-{namespace}-{name}", "", annotations=annotations, rules=rules
+        namespace, name, f"uid-{namespace}-{name}", created="", annotations=annotations, rules=rules
     )
 
 

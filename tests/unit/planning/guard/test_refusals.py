@@ -20,7 +20,7 @@ UNCHANGED = Changes("pic.prod", "cluster-1")
 
 
 def live(number: int) -> LiveResource:
-    return OperatorObject("prod", f"pic-{number}", f"uid-{number}", f"h{number}.example.com")
+    return OperatorObject("prod", f"pic-{number}", f"uid-{number}", host=f"h{number}.example.com")
 
 
 def lives(count: int) -> tuple[LiveResource, ...]:
@@ -29,7 +29,7 @@ def lives(count: int) -> tuple[LiveResource, ...]:
 
 def move(number: int) -> Move:
     old = live(number)
-    return Move(Resource(old.host, "team", old.name, (), {}, Spec()), old)
+    return Move(Resource(old.host, "team", old.name, owners=(), labels={}, spec=Spec()), old)
 
 
 def removing(count: int, total: int) -> Changes:
@@ -67,7 +67,15 @@ def test_removals_moves_and_weakenings_alone_are_not_refused() -> None:
 
 
 def test_a_run_that_holds_something_is_not_refused() -> None:
-    held = Held("h0.example.com", Verdict.WEAKENED, "prod", "login", "public", "why", "0" * 16)
+    held = Held(
+        "h0.example.com",
+        Verdict.WEAKENED,
+        "prod",
+        old="login",
+        new="public",
+        reason="why",
+        digest="0" * 16,
+    )
 
     guard.check_run(replace(UNCHANGED, held=(held,)), DEFAULT)
 

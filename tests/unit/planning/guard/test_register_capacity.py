@@ -57,7 +57,12 @@ def noise(seed):
 def resource(host, namespace, access):
     name = names.make_object_name(namespace, "web", host)
     return Resource(
-        host, namespace, name, (Owner(namespace, "web", "uid"),), {}, Spec(access=access)
+        host,
+        namespace,
+        name,
+        owners=(Owner(namespace, "web", "uid"),),
+        labels={},
+        spec=Spec(access=access),
     )
 
 

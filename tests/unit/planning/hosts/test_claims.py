@@ -26,7 +26,7 @@ EMPTY = Inventory((), MEMORY)
 
 
 def claim(host: str, namespace: str, name: str, created: str = "") -> Claim:
-    return Claim(host, Ingress(namespace, name, f"uid-{name}", created))
+    return Claim(host, Ingress(namespace, name, f"uid-{name}", created=created))
 
 
 def test_hosts_are_sorted_by_host_with_the_oldest_claim_first() -> None:
@@ -61,7 +61,7 @@ def test_the_loser_of_a_contest_gets_a_warning() -> None:
 
 
 def test_an_incumbent_counts_only_while_its_namespace_claims_the_host() -> None:
-    live = OperatorObject("test", "x", "u", "a.example", {STACK_LABEL: "pic.prod"})
+    live = OperatorObject("test", "x", "u", host="a.example", labels={STACK_LABEL: "pic.prod"})
     web = claim("a.example", "prod", "web")
 
     claimed_hosts = list(settle_hosts([web], Inventory([live], MEMORY), MEMORY, NoticeLog()))
@@ -79,7 +79,9 @@ def test_only_an_ingress_has_claims() -> None:
 def test_a_host_that_annotations_make_too_long_keeps_no_tunnel() -> None:
     ref = TunnelRef("edge", "net")
     labels = {STACK_LABEL: "pic.prod", NAME_LABEL: "web"}
-    live = OperatorObject("prod", "x", "u", "a.example.com", labels, spec=Spec(tunnel=ref))
+    live = OperatorObject(
+        "prod", "x", "u", host="a.example.com", labels=labels, spec=Spec(tunnel=ref)
+    )
     snapshot = Snapshot("cluster-1", tunnels=(Tunnel("net", "edge", status="Ready"),))
     inventory, notices = Inventory([live], MEMORY), DecisionLog()
     claims = ClaimReader(OperatorRules(snapshot, Settings()), inventory, Settings(), notices)

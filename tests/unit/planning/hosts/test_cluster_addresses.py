@@ -28,7 +28,7 @@ def found(address, port, public_port=None):
 
 
 def sites(*targets, named=()):
-    row = PublicResource(ResourceId(1), "a", "a", "a.example.com", targets=targets)
+    row = PublicResource(ResourceId(1), "a", "a", host="a.example.com", targets=targets)
     published = Published(sites=SITES, resources=(row,))
     return find_resolving_sites(Snapshot(services=SERVICES, published=published), named)
 

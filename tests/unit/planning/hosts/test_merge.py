@@ -22,12 +22,12 @@ TARGETS = (Backend("a", 80, "http", "^/a(/|$)", "regex", 106), Backend("b", 80, 
 
 def held(*owned: str, spec: Spec = SPEC) -> Spec:
     return OperatorObject(
-        "prod", "x", "u", "app.example.com", spec=spec, owned=frozenset(owned)
+        "prod", "x", "u", host="app.example.com", spec=spec, owned=frozenset(owned)
     ).held_spec
 
 
 def test_without_managed_fields_everything_except_defaults_is_held() -> None:
-    unknown = OperatorObject("prod", "x", "u", "app.example.com", spec=SPEC)
+    unknown = OperatorObject("prod", "x", "u", host="app.example.com", spec=SPEC)
 
     expected = Spec(
         enabled=True,

@@ -38,7 +38,7 @@ def asked(path="/", service="web", kind=PathType.PREFIX, rewrite=None):
 
 def compared(before, after):
     spec = Spec(tunnel=TunnelRef("home"), targets=tuple(paths.with_servable_paths(after)))
-    planned = Resource("shop.example.com", "shop", "web", (), {}, spec)
+    planned = Resource("shop.example.com", "shop", "web", owners=(), labels={}, spec=spec)
     detail = Detail(enabled=True, sso=False, domain_id="", targets=tuple(before))
     return reached.compare_routes(detail, planned, SNAPSHOT, None, [HOME])
 

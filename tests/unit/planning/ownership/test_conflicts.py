@@ -57,7 +57,15 @@ class Stacks:
     def apply(self, name, plan):
         self.registers[f"pic.{name}"], self.records[name] = plan.register, plan.records
         self.objects[name] = [
-            OperatorObject(it.namespace, it.name, "uid", it.host, it.labels, it.owners, it.spec)
+            OperatorObject(
+                it.namespace,
+                it.name,
+                "uid",
+                host=it.host,
+                labels=it.labels,
+                owners=it.owners,
+                spec=it.spec,
+            )
             for it in plan.resources
         ]
         return plan

@@ -35,7 +35,7 @@ def live(
     host: str = HOST,
     managed: bool = False,
 ) -> LiveResource:
-    return OperatorObject("prod", name, "uid-9", host, labels or {}, managed=managed)
+    return OperatorObject("prod", name, "uid-9", host=host, labels=labels or {}, managed=managed)
 
 
 def test_objects_are_found_by_host_sorted_by_name() -> None:
@@ -61,7 +61,12 @@ def test_objects_are_found_by_host_sorted_by_name() -> None:
 def test_objects_are_found_by_owner_reference_and_by_label() -> None:
     long = "i" * 80
     referring = OperatorObject(
-        "prod", "a", "u", HOST, {STACK_LABEL: "pic.prod"}, (Owner("prod", "web", "1"),)
+        "prod",
+        "a",
+        "u",
+        host=HOST,
+        labels={STACK_LABEL: "pic.prod"},
+        owners=(Owner("prod", "web", "1"),),
     )
     labelled = live("b", {**STACK, NAME_LABEL: make_label_value(long)})
     hostless = live("c", {**STACK, NAME_LABEL: "web"}, host="")

@@ -42,7 +42,7 @@ def live(
 ) -> LiveResource:
     owners = (Owner(namespace, "web", "uid-1"),)
     all_labels = make_labels(stack, namespace, "web", "uid-1", stack_id)
-    return OperatorObject(namespace, name, "uid-9", A, all_labels, owners)
+    return OperatorObject(namespace, name, "uid-9", host=A, labels=all_labels, owners=owners)
 
 
 USUAL = make_object_name("prod", "web", A)

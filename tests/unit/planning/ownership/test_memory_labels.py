@@ -29,7 +29,7 @@ HOST = "a.example.com"
 
 
 def live(labels: Mapping[str, str] | None = None, *, managed: bool = False) -> LiveResource:
-    return OperatorObject("prod", "x", "uid-9", HOST, labels or {}, managed=managed)
+    return OperatorObject("prod", "x", "uid-9", host=HOST, labels=labels or {}, managed=managed)
 
 
 @pytest.mark.parametrize(
@@ -79,9 +79,9 @@ def written(owner: str = "web", uid: str = "uid-1", stack_id: str = "0a0a0a0a") 
         "prod",
         make_object_name("prod", owner, HOST),
         "uid-9",
-        HOST,
-        make_labels("pic.prod", "prod", owner, uid, stack_id),
-        (Owner("prod", owner, uid),),
+        host=HOST,
+        labels=make_labels("pic.prod", "prod", owner, uid, stack_id),
+        owners=(Owner("prod", owner, uid),),
     )
 
 

@@ -43,9 +43,9 @@ def resource(remembered: HostEntry, *, kept: bool = False) -> Resource:
         remembered.host,
         remembered.namespace,
         remembered.name,
-        (Owner(remembered.namespace, source, "uid"),),
-        {},
-        Spec(
+        owners=(Owner(remembered.namespace, source, "uid"),),
+        labels={},
+        spec=Spec(
             tunnel=TunnelRef(name, namespace),
             http=HttpConfig(sso=remembered.sso, block_access=remembered.block_access),
         ),
@@ -63,7 +63,13 @@ def after(  # noqa: PLR0913 - one argument for each thing that the register depe
     serials: Mapping[str, int] = {},
     live: Iterable[LiveResource] = (),
 ) -> Register:
-    builder = RegisterBuilder(memory, Inventory(live, memory), settings, CLUSTER, serials)
+    builder = RegisterBuilder(
+        memory=memory,
+        inventory=Inventory(live, memory),
+        settings=settings,
+        cluster_id=CLUSTER,
+        serials=serials,
+    )
     written = builder.build(
         {it.host: it for it in resources},
         {f"{it.host}/A": it for it in records},
@@ -93,7 +99,13 @@ def test_without_a_namespace_a_reading_or_a_stack_no_register_is_written(
     snapshot: Snapshot, ownership: Ownership, settings: Settings
 ) -> None:
     memory = assemble_memory(snapshot, ownership, settings)
-    builder = RegisterBuilder(memory, Inventory((), memory), settings, CLUSTER, {})
+    builder = RegisterBuilder(
+        memory=memory,
+        inventory=Inventory((), memory),
+        settings=settings,
+        cluster_id=CLUSTER,
+        serials={},
+    )
 
     assert builder.build({A: resource(entry(A))}, {}, {}) is None
 
@@ -272,8 +284,8 @@ def test_a_held_host_keeps_the_tunnel_and_the_protection_that_are_live() -> None
         "prod",
         entry(A).name,
         "uid",
-        A,
-        {STACK_LABEL: OURS.stack},
+        host=A,
+        labels={STACK_LABEL: OURS.stack},
         spec=Spec(http=HttpConfig(sso=True, block_access=True)),
     )
     stored = register([entry(A, tunnel="far/default")])
@@ -306,8 +318,10 @@ def test_a_held_record_without_owners_keeps_the_namespace_that_the_register_has(
 def test_a_live_object_is_remembered_like_a_resource() -> None:
     wanted = entry(A, "prod", "web", sso=True, since="", serial=0)
     spec = Spec(tunnel=TunnelRef("default", "prod"), http=HttpConfig(sso=True))
-    live = OperatorObject("prod", wanted.name, "u", A, {}, (Owner("prod", "web", "u"),), spec)
-    bare = OperatorObject("prod", wanted.name, "u", A, {})
+    live = OperatorObject(
+        "prod", wanted.name, "u", host=A, labels={}, owners=(Owner("prod", "web", "u"),), spec=spec
+    )
+    bare = OperatorObject("prod", wanted.name, "u", host=A, labels={})
     own = replace(live, spec=Spec(tunnel=TunnelRef("default")))
 
     assert next_register.make_entry_from_live(live) == wanted
@@ -333,7 +347,14 @@ def test_an_approval_raises_the_serial_of_its_host_once(
     stored: list[HostEntry], serial: int
 ) -> None:
     memory = remembering(register([*stored, entry(B, serial=4)]))
-    builder = RegisterBuilder(memory, Inventory((), memory), SETTINGS, CLUSTER, {}, approved={A})
+    builder = RegisterBuilder(
+        memory=memory,
+        inventory=Inventory((), memory),
+        settings=SETTINGS,
+        cluster_id=CLUSTER,
+        serials={},
+        approved={A},
+    )
 
     written = builder.build({host: resource(entry(host)) for host in (A, B)}, {}, {})
 

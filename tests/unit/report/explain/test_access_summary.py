@@ -25,7 +25,7 @@ from tests.support.wording import says
 
 HOST = "web.example.com"
 SPEC = Spec(targets=(Backend("web", 80),))
-LIVE = PangolinHost("apps", "web", "7", HOST, spec=SPEC, pangolin_id=ResourceId(7))
+LIVE = PangolinHost("apps", "web", "7", host=HOST, spec=SPEC, pangolin_id=ResourceId(7))
 NOW, EARLIER = "2026-01-01T12:00:00Z", "2026-01-01T10:20:00Z"
 STAMP = "apps/door 1 1"
 
@@ -41,7 +41,9 @@ def explained(policy, live=LIVE, **own):
         live.spec, enabled=policy.enabled, http=http, access=Access(private=policy.private)
     )
     live = replace(live, spec=spec, found=policy)
-    return Explanation(live.host, Ending.EXPOSED, Stop(), live=live, entry=entry, now=NOW)
+    return Explanation(
+        live.host, ending=Ending.EXPOSED, stop=Stop(), live=live, entry=entry, now=NOW
+    )
 
 
 def sentence(*arguments, **own):
@@ -155,7 +157,9 @@ def test_the_headline_and_the_page_agree_with_the_sentence(everything) -> None:
 
 
 def test_an_object_of_an_operator_has_no_sentence() -> None:
-    operated = replace(explained(OPEN), live=OperatorObject("apps", "web", "7", HOST, spec=SPEC))
+    operated = replace(
+        explained(OPEN), live=OperatorObject("apps", "web", "7", host=HOST, spec=SPEC)
+    )
 
     assert "whoGetsIn" not in explanation.as_json(operated)
     assert exposure.build_row(operated).who == ""

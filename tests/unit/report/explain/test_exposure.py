@@ -63,7 +63,12 @@ def test_a_host_shows_who_can_open_it_where_it_leads_and_whose_it_is() -> None:
     (row,) = shown(cluster([ingress(A, sso="true")], [], [])).values()
 
     assert replace(row, story=()) == HostRow(
-        *(A, HostState.PLANNED, "login", "", "new", "default"),
+        A,
+        state=HostState.PLANNED,
+        access="login",
+        before="",
+        change="new",
+        tunnel="default",
         backends=("/ → web:80",),
         sources=("web",),
         namespace="prod",
@@ -195,7 +200,7 @@ def test_a_review_begins_with_what_changes() -> None:
         "f": "moved",
         "g": "",
     }
-    rows = [HostRow(host, HostState.LIVE, change=change) for host, change in changes.items()]
+    rows = [HostRow(host, state=HostState.LIVE, change=change) for host, change in changes.items()]
 
     assert "".join(it.host for it in exposure.sort_by_change(rows)) == "cefdbag"
 
@@ -209,24 +214,24 @@ def test_the_notices_that_no_row_shows_remain() -> None:
         Notice(Reason.NO_RULES, web, "four"),
     ]
 
-    rest = exposure.select_unplaced_notices(about, [HostRow(A, HostState.HELD)])
+    rest = exposure.select_unplaced_notices(about, [HostRow(A, state=HostState.HELD)])
 
     assert [notice.message for notice in rest] == ["three", "four"]
 
 
 ROWS = (
-    HostRow(A, HostState.READY, "public"),
-    HostRow(B, HostState.ERROR, "login"),
-    HostRow(C, HostState.REFUSED),
-    HostRow("d.example.com", HostState.GONE),
+    HostRow(A, state=HostState.READY, access="public"),
+    HostRow(B, state=HostState.ERROR, access="login"),
+    HostRow(C, state=HostState.REFUSED),
+    HostRow("d.example.com", state=HostState.GONE),
 )
 WEEK = "2025-12-27T00:00:00Z"
 OLD = "2025-12-25T00:00:00Z"
 
 
 def test_the_summary_counts_hosts_and_what_needs_a_look() -> None:
-    assert says(exposure.format_counts(ExposureReport("x", ROWS)), 3, 1)
-    assert says(exposure.format_counts(ExposureReport("x", ROWS[:1])), 1)
+    assert says(exposure.format_counts(ExposureReport(title="x", rows=ROWS)), 3, 1)
+    assert says(exposure.format_counts(ExposureReport(title="x", rows=ROWS[:1])), 1)
 
 
 @pytest.mark.parametrize(
@@ -257,9 +262,9 @@ def test_the_summary_counts_what_changed_this_week(
     cut: bool,  # noqa: FBT001 - a parameter of the table
     count: int | None,
 ) -> None:
-    known = ExposureReport("x", ROWS[:1], past=past, now=NOW, cut=cut)
+    known = ExposureReport(title="x", rows=ROWS[:1], past=past, now=NOW, cut=cut)
 
-    plain = exposure.format_counts(ExposureReport("x", ROWS[:1]))
+    plain = exposure.format_counts(ExposureReport(title="x", rows=ROWS[:1]))
     added = exposure.format_counts(known).replace(plain, "")
     assert added == "" if count is None else says(added, count)
 
@@ -269,7 +274,7 @@ def test_removed_hosts_are_not_counted_among_the_listed_ones() -> None:
         *(Happening(WEEK, host, What.REMOVED) for host in (A, B, C)),
         Happening(WEEK, A, What.EXPOSED),
     )
-    known = ExposureReport("x", ROWS[:1], past=HostHistory(happenings, 1, OLD), now=NOW)
+    known = ExposureReport(title="x", rows=ROWS[:1], past=HostHistory(happenings, 1, OLD), now=NOW)
 
     _, _, lately = exposure.format_counts(known).partition(". ")
 
@@ -279,12 +284,12 @@ def test_removed_hosts_are_not_counted_among_the_listed_ones() -> None:
 def test_held_hosts_need_attention_first_and_then_those_that_become_public() -> None:
     warned, waits = (Concern("why"),), (Concern("why", "0123456789abcdef"),)
     rows = (
-        HostRow("calm", HostState.READY, "public"),
-        HostRow("ignored", HostState.IGNORED, concerns=warned),
-        HostRow("warned", HostState.READY, concerns=warned),
-        HostRow("broken", HostState.ERROR),
-        HostRow("opens", HostState.PLANNED, after="public"),
-        HostRow("waits", HostState.LEAVING, concerns=waits),
+        HostRow("calm", state=HostState.READY, access="public"),
+        HostRow("ignored", state=HostState.IGNORED, concerns=warned),
+        HostRow("warned", state=HostState.READY, concerns=warned),
+        HostRow("broken", state=HostState.ERROR),
+        HostRow("opens", state=HostState.PLANNED, after="public"),
+        HostRow("waits", state=HostState.LEAVING, concerns=waits),
     )
 
     assert [(it.host, it.label) for it in exposure.list_hosts_needing_attention(rows)] == [

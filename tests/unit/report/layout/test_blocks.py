@@ -21,12 +21,12 @@ HOSTS = [f"h{at:03}.org" for at in range(300)]
 
 def host(name: str, *, sso: bool = True) -> Resource:
     spec = Spec(http=HttpConfig(sso=sso), targets=(Backend("web.apps.svc.lan", 80, "http"),))
-    return Resource(name, "apps", "pic-apps-web-1f", (OWNER,), {}, spec)
+    return Resource(name, "apps", "pic-apps-web-1f", owners=(OWNER,), labels={}, spec=spec)
 
 
 def live(name: str) -> LiveResource:
     return OperatorObject(
-        "apps", "pic-apps-web-1f", "u", name, owners=(OWNER,), spec=host(name).spec
+        "apps", "pic-apps-web-1f", "u", host=name, owners=(OWNER,), spec=host(name).spec
     )
 
 
@@ -41,7 +41,17 @@ def test_held_changes_and_warnings_come_before_the_changes_and_the_counts() -> N
     )
     review = reviewed(
         warning,
-        held=(Held("admin.org", Verdict.WEAKENED, "apps", "login", "public", "why", "0a"),),
+        held=(
+            Held(
+                "admin.org",
+                Verdict.WEAKENED,
+                "apps",
+                old="login",
+                new="public",
+                reason="why",
+                digest="0a",
+            ),
+        ),
         created=(host("new.org", sso=False), host("safe.org")),
         removed=(live("old.org"),),
     )
@@ -61,7 +71,7 @@ def test_only_verbose_names_an_object_and_only_if_it_exists() -> None:
     views = (View(), View(verbose=True), View(verbose=True, kind=IN_PANGOLIN))
 
     assert [text.render_review(review, it).count("pic-apps-web") for it in views] == [0, 2, 0]
-    plans = (text.render_plan(Plan((host("a.org"),)), it) for it in views)
+    plans = (text.render_plan(Plan(resources=(host("a.org"),)), it) for it in views)
     assert [it.count("pic-apps-web") for it in plans] == [0, 1, 0]
 
 
@@ -96,7 +106,10 @@ def test_a_change_of_many_hosts_is_said_once() -> None:
 
 
 def test_many_held_changes_have_one_line_each_with_their_digest() -> None:
-    held = [Held(it, Verdict.REMOVED, "apps", "apps", "", "too many", f"d-{it}") for it in HOSTS]
+    held = [
+        Held(it, Verdict.REMOVED, "apps", old="apps", new="", reason="too many", digest=f"d-{it}")
+        for it in HOSTS
+    ]
 
     lines = text.render_held(held).splitlines()
 

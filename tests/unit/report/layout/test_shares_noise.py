@@ -63,7 +63,7 @@ def test_a_namespace_with_many_changes_hides_none_of_another_one_in_markdown() -
         records=RecordChanges(created=(record,)),
     )
 
-    rows = report(Plan((*noisy, quiet), (record,)), changes)
+    rows = report(Plan(resources=(*noisy, quiet), records=(record,)), changes)
 
     assert len(rows) == 3
     assert says(rows, quiet.host, "removed", record.host, record.ip)

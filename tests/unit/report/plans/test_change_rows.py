@@ -21,7 +21,15 @@ from tests.support.wording import says
 PROD, WEB = StackRef("pic", "prod"), Ref("Ingress", "apps", "web")
 PUBLIC, CLOSED = wanted("a.example.com"), wanted("a.example.com", sso=True)
 RECORD = Record("nas.lan", "192.0.2.1", ())
-MOVE = Held(PUBLIC.host, Verdict.MOVED, "a", "a (login)", "b (public)", "b asks", "1" * 16)
+MOVE = Held(
+    PUBLIC.host,
+    Verdict.MOVED,
+    "a",
+    old="a (login)",
+    new="b (public)",
+    reason="b asks",
+    digest="1" * 16,
+)
 SKIPPED = Notice(Reason.FILE_SKIPPED, WEB, "broken")
 UNREAD = (ReadFailure("pihole", TargetError("no answer")),)
 

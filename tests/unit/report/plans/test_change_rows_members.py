@@ -12,7 +12,15 @@ from tests.support.commits import ingress
 from tests.support.fakes import run_pic
 from tests.support.reviews import write
 
-WITHOUT_LISTS = Held("a.example.com", Verdict.WEAKENED, "a", "roles", "role B added", "", "0" * 16)
+WITHOUT_LISTS = Held(
+    "a.example.com",
+    Verdict.WEAKENED,
+    "a",
+    old="roles",
+    new="role B added",
+    reason="",
+    digest="0" * 16,
+)
 HELD = replace(WITHOUT_LISTS, member_lists=("roles: A", "roles: A, B"))
 LONG = replace(HELD, member_lists=("roles: A", f"roles: {'A, ' * 100}B"))
 

@@ -28,11 +28,13 @@ def backend(path: str = "/", service: str = "wiki", kind: PathType = PathType.PR
 
 def host(*backends: Backend, sso: bool = False) -> Resource:
     spec = Spec(http=HttpConfig(sso=sso), targets=backends)
-    return Resource("wiki.org", "apps", "pic-wiki", OWNERS, {}, spec)
+    return Resource("wiki.org", "apps", "pic-wiki", owners=OWNERS, labels={}, spec=spec)
 
 
 def changed(old: Resource, new: Resource) -> list[str]:
-    live = OperatorObject("apps", "pic-wiki", "uid", "wiki.org", owners=old.owners, spec=old.spec)
+    live = OperatorObject(
+        "apps", "pic-wiki", "uid", host="wiki.org", owners=old.owners, spec=old.spec
+    )
     return ingress_words.describe_differences(Update(new, live, tuple(live.find_differences(new))))
 
 
@@ -185,7 +187,7 @@ def test_another_ingress_is_a_new_source_and_shows_no_uid() -> None:
 def test_of_a_listed_resource_only_the_addresses_are_compared() -> None:
     spec = Spec(targets=(Backend("old.apps.svc.cluster.local", 80),))
     live = OperatorObject(
-        "apps", "pic-wiki", "uid", "wiki.org", spec=spec, routing=Knowledge(Basis.REMEMBERED)
+        "apps", "pic-wiki", "uid", host="wiki.org", spec=spec, routing=Knowledge(Basis.REMEMBERED)
     )
     update = Update(host(backend("/a")), live, (FieldChange("spec.targets[0].ip", "old", "new"),))
 

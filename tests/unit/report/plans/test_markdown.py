@@ -113,13 +113,13 @@ def test_a_refusal_that_cannot_be_acknowledged_says_so() -> None:
 
 def resource(number: int) -> Resource:
     host = f"h{number}.example.com"
-    return Resource(host, "prod", f"pic-{host}", (), {}, Spec())
+    return Resource(host, "prod", f"pic-{host}", owners=(), labels={}, spec=Spec())
 
 
 def large(count: int) -> Review:
     """Return a review with that many removed, new and changed hosts, and as many notices."""
     resources = [resource(number) for number in range(count)]
-    live = [OperatorObject("prod", planned.name, "uid", planned.host) for planned in resources]
+    live = [OperatorObject("prod", planned.name, "uid", host=planned.host) for planned in resources]
     protected = [replace(it, spec=Spec(http=HttpConfig(sso=True))) for it in live]
     field = FieldChange("spec.name", "prev", "new")
     changes = replace(
@@ -197,7 +197,7 @@ def test_the_longest_refusals_fit(word: str) -> None:
 
 
 def test_a_plan_starts_with_its_counts() -> None:
-    plan = Plan((resource(1),), notices=(Notice(Reason.NO_RULES, WEB, "no rules"),))
+    plan = Plan(resources=(resource(1),), notices=(Notice(Reason.NO_RULES, WEB, "no rules"),))
 
     assert says(
         markdown.render_plan(plan),

@@ -33,12 +33,12 @@ def spec(http: HttpConfig, *, enabled: bool | None = True) -> Spec:
 
 
 def wanted(host: str, http: HttpConfig = PUBLIC, namespace: str = "prod") -> Resource:
-    return Resource(host, namespace, f"pic-{host}", (), {}, spec(http))
+    return Resource(host, namespace, f"pic-{host}", owners=(), labels={}, spec=spec(http))
 
 
 def live(host: str, http: HttpConfig = PUBLIC, *, enabled: bool | None = True) -> LiveResource:
     return OperatorObject(
-        "prod", f"pic-{host}", f"uid-{host}", host, spec=spec(http, enabled=enabled)
+        "prod", f"pic-{host}", f"uid-{host}", host=host, spec=spec(http, enabled=enabled)
     )
 
 

@@ -23,12 +23,12 @@ WEB = (Backend("web", 80, "http"),)
 
 def resource(host=HOST, *, sso=False, **access):
     spec = Spec(http=HttpConfig(sso=sso), targets=WEB, access=Access(**access))
-    return Resource(host, "apps", "web", (), {}, spec)
+    return Resource(host, "apps", "web", owners=(), labels={}, spec=spec)
 
 
 def live(of, **others):
     return PangolinHost(
-        "apps", "web", "7", of.host, spec=of.spec, pangolin_id=ResourceId(7), **others
+        "apps", "web", "7", host=of.host, spec=of.spec, pangolin_id=ResourceId(7), **others
     )
 
 
@@ -38,7 +38,12 @@ def reviewed(*resources, notices=(), **changes):
 
 
 PORT = Resource(
-    "tcp:15432", "db", "pg", (), {}, Spec(protocol="tcp", targets=(Backend("pg", 5432),))
+    "tcp:15432",
+    "db",
+    "pg",
+    owners=(),
+    labels={},
+    spec=Spec(protocol="tcp", targets=(Backend("pg", 5432),)),
 )
 
 

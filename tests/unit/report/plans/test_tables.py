@@ -30,11 +30,11 @@ WARNING, REMARK = Notice(Reason.NO_RULES, WEB, "no rules"), Notice(Reason.BLOCK_
 def wanted(host: str, namespace: str = "prod") -> Resource:
     targets = (Backend("web", 80, "http"), Backend("api", 8443, "https", "/api", "prefix"))
     spec = Spec(tunnel=TunnelRef("home"), targets=targets)
-    return Resource(host, namespace, f"pic-{host}", (), {}, spec)
+    return Resource(host, namespace, f"pic-{host}", owners=(), labels={}, spec=spec)
 
 
 def live(host: str) -> LiveResource:
-    return OperatorObject("prod", f"pic-{host}", "uid", host)
+    return OperatorObject("prod", f"pic-{host}", "uid", host=host)
 
 
 def titles(sections: Iterable[Section]) -> list[str]:
@@ -92,7 +92,9 @@ def test_the_riskiest_change_comes_first_and_empty_lists_are_left_out() -> None:
 def test_a_plan_has_resources_records_and_notices() -> None:
     owner = Owner("prod", "web", "uid")
     bare = replace(wanted("b"), kept=True, spec=Spec(), owners=(owner,))
-    plan = with_statuses(Plan((bare,), (Record("a", "10.0.0.1", (owner,)),), (REMARK,)))
+    plan = with_statuses(
+        Plan(resources=(bare,), records=(Record("a", "10.0.0.1", (owner,)),), notices=(REMARK,))
+    )
 
     sections = list(tables.build_plan_sections(plan))
 
@@ -134,7 +136,7 @@ def test_the_access_of_a_host_has_the_numbers_of_what_limits_and_widens_it() -> 
 
 
 def test_a_credential_of_others_is_not_absent_and_unread_access_is_no_change() -> None:
-    live = PangolinHost("apps", "web", "7", "web.example.com", found=AccessPolicy(password=""))
+    live = PangolinHost("apps", "web", "7", host="web.example.com", found=AccessPolicy(password=""))
     fields = (FieldChange("spec.access.passwordSecret", None, "apps/door 1 1"), UNKNOWN_ACCESS)
 
     lock, unread = map(

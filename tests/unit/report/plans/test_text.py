@@ -25,11 +25,11 @@ OWNER = Owner("prod", "web", "uid-1")
 def resource(host: str, http: HttpConfig | None = None, *, kept: bool = False) -> Resource:
     http = http or HttpConfig()
     spec = Spec(tunnel=TunnelRef("home"), http=http, targets=(Backend("web", 80, "http"),))
-    return Resource(host, "prod", f"pic-{host}", (OWNER,), {}, spec, kept)
+    return Resource(host, "prod", f"pic-{host}", owners=(OWNER,), labels={}, spec=spec, kept=kept)
 
 
 def live(host: str) -> LiveResource:
-    return OperatorObject("prod", f"pic-{host}", "uid", host)
+    return OperatorObject("prod", f"pic-{host}", "uid", host=host)
 
 
 def test_an_empty_plan_is_one_line_of_counts() -> None:
@@ -49,13 +49,13 @@ def test_a_plan_shows_hosts_then_records_then_notices_then_counts() -> None:
     blocked = resource("c.org", HttpConfig(sso=True, block_access=True))
     plan = with_statuses(
         Plan(
-            (
+            resources=(
                 replace(public, spec=spec),
                 replace(bare, spec=replace(bare.spec, tunnel=None)),
                 blocked,
             ),
-            (Record("a.org", "10.0.0.1", (OWNER,)),),
-            (
+            records=(Record("a.org", "10.0.0.1", (OWNER,)),),
+            notices=(
                 Notice(Reason.BLOCK_ACCESS, Ref("Ingress", "prod", "web"), "it blocks", "c.org"),
                 Notice(Reason.EMPTY_HOST, Ref("Ingress", "prod", "web"), "no host"),
                 Notice(Reason.SETTING_DIFFERS, Ref("Setting", "", "domains"), "it differs"),
@@ -166,7 +166,7 @@ def test_a_refused_review_that_cannot_be_acknowledged_offers_no_command() -> Non
 def test_text_markdown_and_html_agree_on_a_held_host_that_is_off() -> None:
     planned = resource("a.org", kept=True)
     off = replace(planned, spec=replace(planned.spec, enabled=False))
-    plan = with_statuses(Plan((off,)))
+    plan = with_statuses(Plan(resources=(off,)))
     review = build(
         StackRef("pic", "prod"), plan, Changes("s", "c", created=(off,), statuses=plan.statuses)
     )

@@ -45,7 +45,7 @@ def test_an_earlier_reading_shows_its_age(publisher, seconds, age):
         "why": None,
     }
     assert says(status.format_report(report))
-    assert Shown(report).with_added_age(100).report.rows[0].age == (age and age + 100)
+    assert Shown(report=report).with_added_age(100).report.rows[0].age == (age and age + 100)
 
 
 def test_a_host_that_is_only_remembered_says_so_and_does_not_fail(publisher):

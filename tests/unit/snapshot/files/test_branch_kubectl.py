@@ -149,7 +149,7 @@ def test_with_a_base_the_namespace_of_an_object_is_not_guessed(tmp_path: Path) -
     old.mkdir()
     branch = [write_manifests(new, ingress_manifest("web"))]
     base = [write_manifests(old, unplaced("gone"))]
-    named = Branch(branch, base, options=FileOptions("prod"))
+    named = Branch(branch, base, options=FileOptions(namespace="prod"))
 
     for guessed in (Branch(branch, base), Branch(branch, removed=base)):
         with pytest.raises(ManifestError) as caught:
@@ -181,7 +181,9 @@ def test_without_a_base_an_object_without_a_namespace_is_in_the_one_given(
     keys = [
         ingress.key
         for namespace in ("", "team")
-        for ingress in read_offline_snapshot([path], DEFAULT, FileOptions(namespace)).ingresses
+        for ingress in read_offline_snapshot(
+            [path], DEFAULT, FileOptions(namespace=namespace)
+        ).ingresses
     ]
 
     assert keys == [("default", "web"), ("team", "web")]

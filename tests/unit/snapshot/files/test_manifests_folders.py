@@ -130,7 +130,7 @@ def test_what_was_read_is_counted(tmp_path: Path) -> None:
     file.write_text("---\n".join(texts))
 
     def files(namespace: str) -> FilesRead:
-        return manifests.read([str(tmp_path)], NOTHING, FileOptions(namespace)).files
+        return manifests.read([str(tmp_path)], NOTHING, FileOptions(namespace=namespace)).files
 
     classes = {"nginx": 1, "traefik": 1, "": 2}
     read = {"files": 1, "objects": 6, "classes": classes, "namespaces": {"prod"}}

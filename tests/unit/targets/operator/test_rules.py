@@ -153,13 +153,13 @@ REF = TunnelRef("edge", "net")
 def test_the_tunnel_of_a_live_object_is_the_one_that_pic_has_declared(
     owned: frozenset[str] | None, expected: TunnelRef | None
 ) -> None:
-    live = OperatorObject("prod", "x", "u", "a.example", spec=Spec(tunnel=REF), owned=owned)
+    live = OperatorObject("prod", "x", "u", host="a.example", spec=Spec(tunnel=REF), owned=owned)
 
     assert live.declared_tunnel == expected
 
 
 def test_a_live_object_may_have_no_tunnel() -> None:
-    live = OperatorObject("prod", "x", "u", "a.example", owned=frozenset({"tunnelRef"}))
+    live = OperatorObject("prod", "x", "u", host="a.example", owned=frozenset({"tunnelRef"}))
 
     assert live.declared_tunnel is None
 

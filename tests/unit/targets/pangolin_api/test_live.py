@@ -20,7 +20,7 @@ from tests.support.memories import OURS, forgetful
 
 HOST = "a.example.com"
 MARKERS = Markers("pic-prod-0a0a0a0a-")
-ROW = PublicResource(ResourceId(7), "pic-prod-0a0a0a0a-1", HOST, HOST)
+ROW = PublicResource(ResourceId(7), "pic-prod-0a0a0a0a-1", HOST, host=HOST)
 
 
 def test_an_ingress_with_an_impossible_host_has_no_resource() -> None:

@@ -260,14 +260,14 @@ def test_a_destruction_imports_what_the_state_lacks(publisher: Publisher) -> Non
 
 
 def test_changes_of_hosts_in_pangolin_are_counted() -> None:
-    outcome = Outcome({"create": [urn(HOST)]})
+    outcome = Outcome(steps={"create": [urn(HOST)]})
 
     assert (outcome.changed, outcome.list_hosts("create")) == ({"create": 1}, (HOST,))
 
 
 def test_a_live_resource_is_known_by_its_id_or_by_its_name() -> None:
-    assert OperatorObject("prod", "web", "1", HOST).identity == ("prod", "web")
-    assert PangolinHost("prod", "web", "1", HOST, pangolin_id=ResourceId(7)).identity == 7
+    assert OperatorObject("prod", "web", "1", host=HOST).identity == ("prod", "web")
+    assert PangolinHost("prod", "web", "1", host=HOST, pangolin_id=ResourceId(7)).identity == 7
 
 
 def test_a_run_reads_a_stray_whole_before_it_imports_it(publisher: Publisher) -> None:

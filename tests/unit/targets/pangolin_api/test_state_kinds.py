@@ -184,7 +184,7 @@ def test_a_component_does_not_replace_a_private_host_that_it_cannot_list(publish
     state = deploy(publisher, ingress("web", HOST, **PRIVATE))
     child = {"urn": f"{URN}public/{HOST}", "type": PUBLIC_TYPE, "replacementTrigger": "0"}
     past = ComponentState(
-        "urn", children=[{**child, "inputs": state.resources[HOST].inputs}], state=state
+        urn="urn", children=[{**child, "inputs": state.resources[HOST].inputs}], state=state
     )
     publisher.server.forbid(private.LIST)
     context = driving.final(publisher.read_context(), state).context

@@ -96,7 +96,7 @@ def test_what_is_gone_when_pic_looks_closer_is_left_out(publisher: Publisher) ->
     publisher.deploy()
     settings = settings_for(publisher.server.url)
     published = reading.fetch_published(settings, publisher.environment)
-    gone = PublicResource(ResourceId(999), "pic-x", "x", "x.example.com")
+    gone = PublicResource(ResourceId(999), "pic-x", "x", host="x.example.com")
     reader = host_reading.ApiHostReader(publisher.client.reader, None)
 
     more = replace(published, resources=(*published.resources, gone))
@@ -130,14 +130,14 @@ def resource(**fields: Any) -> Resource:
         http=HttpConfig("example.com", "web", sso=True, block_access=False),
         targets=(Backend("web", 80),),
     )
-    return replace(Resource(HOST, "prod", "pic-web", (), {}, spec), **fields)
+    return replace(Resource(HOST, "prod", "pic-web", owners=(), labels={}, spec=spec), **fields)
 
 
 def declare(publisher: Publisher, planned: Resource, **published: Any) -> object:
     settings = settings_for(publisher.server.url)
     read = replace(reading.fetch_published(settings, publisher.environment), **published)
     snapshot = plan_steps.with_ownership(publisher.config(), Snapshot(published=read))
-    return TARGET.declare(Plan((planned,)), snapshot, settings).resources[0].inputs
+    return TARGET.declare(Plan(resources=(planned,)), snapshot, settings).resources[0].inputs
 
 
 @pytest.mark.parametrize("published", [{"domains": ()}, {"sites": ()}], ids=["domain", "site"])
@@ -162,7 +162,7 @@ def test_what_is_held_is_declared_only_if_all_of_it_is_known(publisher: Publishe
     settings = context.settings
 
     with pytest.raises(PangolinError) as caught:
-        TARGET.declare(Plan((replace(planned, kept=True),)), context.snapshot, settings)
+        TARGET.declare(Plan(resources=(replace(planned, kept=True),)), context.snapshot, settings)
 
     assert says(caught.value, HOST)
 
@@ -180,7 +180,7 @@ def test_a_second_resource_of_a_host_keeps_its_own_marker(publisher: Publisher) 
     live = max(snapshot.live, key=lambda it: it.pangolin_id)
     stray = replace(planned, host="stray", name=live.name, kept=True)
 
-    [declared] = TARGET.declare(Plan((stray,)), snapshot, context.settings).resources
+    [declared] = TARGET.declare(Plan(resources=(stray,)), snapshot, context.settings).resources
 
     assert (declared.import_id, declared.inputs["niceId"]) == ("999", second.nice_id)
 

@@ -52,7 +52,14 @@ def test_a_run_gets_the_approvals_of_its_stack_beside_the_setting(desk):
 
     assert [desk.approvals.refresh(), desk.approvals.refresh()] == [True, False]
 
-    config = WatchConfig(desk.config, ["up"], {}, RunLimits(), Intervals(), "pic up")
+    config = WatchConfig(
+        config=desk.config,
+        arguments=["up"],
+        environment={},
+        limits=RunLimits(),
+        intervals=Intervals(),
+        stack_flags="pic up",
+    )
     command = config.build_run_command(Path("report"), desk.approvals)
     assert command[3:] == ("up", "--acknowledge", f"{OWN},{DIGEST}", "--report", "report")
     assert says(desk.lines, DIGEST)

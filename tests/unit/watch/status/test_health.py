@@ -64,7 +64,7 @@ def failure(target: str, failure_class: str) -> dict[str, object]:
 
 
 def resource(host: str, *, kept: bool = False) -> Resource:
-    return Resource(host, "prod", host, (), {}, Spec(), kept)
+    return Resource(host, "prod", host, owners=(), labels={}, spec=Spec(), kept=kept)
 
 
 # Alive.
@@ -298,7 +298,7 @@ def test_a_leader_exposes_that_it_leads() -> None:
 @pytest.mark.parametrize("unread", ["pangolin-api", "pihole"])
 def test_no_count_is_zero_while_a_target_is_unread(unread):
     health = leading_health(Clock(), "pangolin-api", "pihole")
-    held = Held("a.example", Verdict.MOVED, "prod", "", "", "", "")
+    held = Held("a.example", Verdict.MOVED, "prod", old="", new="", reason="", digest="")
 
     health.record_evaluation(
         Plan(held=(held,), unread=(ReadFailure(unread, TargetError("no answer")),)), ()
@@ -313,7 +313,7 @@ def test_a_former_leader_exposes_only_the_runs_that_it_did() -> None:
     clock = Clock()
     health = leading_health(clock)
     health.record_oldest_change(900)
-    health.record_evaluation(Plan((resource("a.example"),)), (), refused=1)
+    health.record_evaluation(Plan(resources=(resource("a.example"),)), (), refused=1)
     health.record_site_states({"home": True})
 
     health.record_leadership(yes=False)
@@ -358,16 +358,18 @@ def test_hosts_and_notices_are_those_of_the_last_plan() -> None:
     ipv6 = replace(record, ip="2001:db8::1")
     resources = (resource("a.example"), resource("b.example", kept=True))
     assert (record.key[1], ipv6.key[1]) == (Family.A, Family.AAAA)
-    health.record_evaluation(Plan((resource("old.example"),)), ())
+    health.record_evaluation(Plan(resources=(resource("old.example"),)), ())
 
-    held = Held("a.example", Verdict.MOVED, "prod", "prod", "team", "why", "0" * 16)
+    held = Held(
+        "a.example", Verdict.MOVED, "prod", old="prod", new="team", reason="why", digest="0" * 16
+    )
     statuses = {
         "a.example": HostStatus(PlanState.HELD),
         "b.example": HostStatus(PlanState.KEPT),
         "c.example": HostStatus(PlanState.REFUSED, PlanState.EXPOSED),
         "d.example": HostStatus(PlanState.REFUSED),
     }
-    plan = Plan(resources, (record, ipv6), held=(held, held), statuses=statuses)
+    plan = Plan(resources=resources, records=(record, ipv6), held=(held, held), statuses=statuses)
     health.record_evaluation(plan, notices, refused=4)
 
     counts = {"TunnelNotFound": 2, "HostConflict": 2, "SolverIgnored": 1, "NoRules": 1}

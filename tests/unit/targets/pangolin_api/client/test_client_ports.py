@@ -23,7 +23,9 @@ PORT, UDP = "tcp:15432", "udp:15353"
 
 def port(host=PORT, **fields):
     nice = naming.format_nice_id(STACK, STACK_ID, host)
-    return replace(Wanted(host, nice, "", None, (TARGET,), sso=False), **fields)
+    return replace(
+        Wanted(host, nice, domain_id="", subdomain=None, targets=(TARGET,), sso=False), **fields
+    )
 
 
 def by_hand(server, name="theirs", protocol="tcp"):

@@ -17,7 +17,7 @@ HOST = "a.example.com"
 
 
 def listed(nice: str, name: str = HOST, targets: tuple[PublicBackend, ...] = ()) -> PublicResource:
-    return PublicResource(ResourceId(1), nice, name, HOST, targets=targets)
+    return PublicResource(ResourceId(1), nice, name, host=HOST, targets=targets)
 
 
 @pytest.mark.parametrize(
