@@ -176,7 +176,7 @@ class _PlannedHosts:
         entry = self._memory.register.hosts.get(planned.host)
         if entry is None or entry.spec_hash != hash_spec(planned.spec) or live.key != planned.key:
             return False
-        # A held host is declared in its live form, so pic must know all of it. When the hold ends,
+        # A kept host is declared in its live form, so pic must know all of it. When the hold ends,
         # the engine updates the host, and would undo an edit that pic has not read.
         if planned.kept or entry.marks:
             return False

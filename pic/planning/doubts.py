@@ -45,7 +45,7 @@ def select_doubts(plan: Plan, details: Iterable[Notice], changes: Changes) -> li
         changes: The changes that the run makes.
     """
     changed_hosts = {resource.host for resource in changes.written}
-    # A held host keeps its backends, even if the run blocks it.
+    # A kept host keeps its backends, even if the run blocks it.
     planned_hosts = {resource.host for resource in plan.resources if not resource.kept}
     written_hosts = planned_hosts & changed_hosts
     written = (resource for resource in plan.resources if resource.host in written_hosts)
@@ -53,7 +53,7 @@ def select_doubts(plan: Plan, details: Iterable[Notice], changes: Changes) -> li
     written_records = {record.host for record in changes.records.written}
 
     def is_due(doubt: Notice) -> bool:
-        # A held host may still get a first login and its rules.
+        # A kept host may still get a first login and its rules.
         if doubt.reason is Reason.RULE_DOUBTFUL:
             return doubt.host in changed_hosts
         # This covers a DNS record after a change of class, which changes only the host.

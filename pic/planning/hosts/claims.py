@@ -288,7 +288,7 @@ class MergedHost:
 
     Attributes:
         resource: None if the host should not exist.
-        obstacles: Why the host is held or has no resource. The first one is the decisive one.
+        obstacles: Why the host is kept or has no resource. The first one is the decisive one.
         requested: The protection that the claims ask for; None if the host is not live.
         is_behind_proxy: Whether the host leads to an ingress controller or a Gateway.
         protection_request: Who asks to keep strangers out; None if the host may be public.

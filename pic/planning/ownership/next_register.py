@@ -266,11 +266,11 @@ class RegisterBuilder:
         spec = resource.spec
         registered = self.memory.register.hosts.get(host)
         lives = self.inventory.get_own_objects(host)
-        # A held host is declared as it is live, so its old entry has to complete the new one.
+        # A kept host is declared as it is live, so its old entry has to complete the new one.
         old = registered if resource.kept else None
         sso, block = self._choose_login_and_block(resource, old, lives)
         source = _format_first_source(resource)
-        # A held resource in Pangolin may name no source. The old entry then supplies it.
+        # A kept resource in Pangolin may name no source. The old entry then supplies it.
         if not source and old and self.memory.keeps_hashes:
             source = old.source
         gateways = tuple(sorted(self.gateways.get((resource.namespace, host), ())))
@@ -296,7 +296,7 @@ class RegisterBuilder:
             namespace=resource.namespace,
             name=resource.name,
             source=source,
-            # The declaration of a held host may lack the tunnel, so the old entry supplies it.
+            # The declaration of a kept host may lack the tunnel, so the old entry supplies it.
             tunnel=old.tunnel if old else format_tunnel(resource),
             sso=sso,
             block_access=block,
@@ -326,7 +326,7 @@ class RegisterBuilder:
         if registered and lives and lives[0].is_observed:
             is_confirmed = self.memory.is_confirmed(host)
             entry = write_notes.with_notes(entry, registered, lives[0], is_confirmed=is_confirmed)
-        # If both entries have a hash and no placeholder, pic can detect edits of the held host.
+        # If both entries have a hash and no placeholder, pic can detect edits of the kept host.
         if old and all(
             serialise.parse_deployed_hash(version.spec_hash) for version in (old, entry)
         ):
@@ -345,11 +345,11 @@ class RegisterBuilder:
     ) -> tuple[bool, bool]:
         """Return whether the entry of a planned host has a login, and whether it has a block.
 
-        `old` is the host's old entry if the host is held, and `lives` are its live objects.
+        `old` is the host's old entry if the host is kept, and `lives` are its live objects.
         """
         sso = bool(resource.spec.http.sso)
         block = bool(resource.spec.http.block_access)
-        # A held object of an operator keeps its live login and block. With the Integration API
+        # A kept object of an operator keeps its live login and block. With the Integration API
         # (`keeps_hashes`), a hold may cover only the backends, so the plan decides. The plan
         # also decides for a withheld host, since pic has set its live block only for the hold.
         if resource.kept and not (self.memory.keeps_hashes or (old and old.withheld)):
@@ -364,9 +364,9 @@ class RegisterBuilder:
         return sso, block
 
     def _without_edits(self, entry: HostEntry, old: HostEntry, resource: Resource) -> HostEntry:
-        """Return the entry of a held host, without the edits that someone has made in Pangolin.
+        """Return the entry of a kept host, without the edits that someone has made in Pangolin.
 
-        A held host is declared as it is live, edits included. Its entry must not record those as
+        A kept host is declared as it is live, edits included. Its entry must not record those as
         pic's own work. So the entry keeps the old hash if the backends were edited. The suffix
         `EDITED` on the hash makes later runs read the host again.
         """
@@ -383,11 +383,11 @@ class RegisterBuilder:
     def _choose_tenants(self, resource: Resource, old: HostEntry | None) -> tuple[str, ...]:
         """Return the namespaces that own a host behind a Gateway; empty for other hosts.
 
-        A held host keeps its former owners, and gains those that this run has approved.
+        A kept host keeps its former owners, and gains those that this run has approved.
 
         Args:
             resource: The planned host.
-            old: The host's old entry if the host is held; else None.
+            old: The host's old entry if the host is kept; else None.
         """
         if resource.tenants or old is None:
             return resource.tenants

@@ -17,7 +17,7 @@ def find_problems(host: HostUnderCheck) -> Iterator[HostProblem]:
     """
     live = host.live
     planned = host.planned
-    # Check only a held host that pic has read from Pangolin itself (`is_observed`), and not from an
+    # Check only a kept host that pic has read from Pangolin itself (`is_observed`), and not from an
     # operator's object. A host without any backend (`is_bare`) is reported by the target.
     if not (planned and planned.kept and live.is_observed) or live.is_bare:
         return

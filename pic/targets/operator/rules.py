@@ -330,7 +330,7 @@ def _describe_reverted_edits(live: OperatorObject, resource: Resource) -> Iterat
     for manager, paths in live.edits.items():
         for path in paths:
             value = _get_at_path(new, path)
-            # A held object is declared as it is.
+            # A kept object is declared as it is.
             if value is None and not resource.kept:
                 yield (
                     f"{manager} wrote spec.{path}, which pic does not set and will remove with its"

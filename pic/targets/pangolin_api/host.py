@@ -58,7 +58,7 @@ class PangolinHost(LiveResource):
             yield FieldChange(field_paths.HOST, self.former_host, self.host)
         if self.offered:
             yield FieldChange(field_paths.MADE_BY, "others", "pic")
-        # A private host that pic cannot list is held without being declared.
+        # A private host that pic cannot list is kept without being declared.
         if self.access.why and (resource.adopts or not resource.kept):
             yield UNKNOWN_ACCESS
 

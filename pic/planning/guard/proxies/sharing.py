@@ -554,7 +554,7 @@ class SharedHostGuard:
             sources.update(
                 served.mark for served in virtual_host.served if served.mark in before.sources
             )
-        # If the host is held, or pic may not list some kinds, an earlier filter may still exist.
+        # If the host is kept, or pic may not list some kinds, an earlier filter may still exist.
         keeps_filters = resource.kept or self._opt_ins.unlisted
         with_filters = bypasses.make_filter_entry(virtual_host, before if keeps_filters else None)
         return replace(
