@@ -1,10 +1,11 @@
 """Reads the reports and comments of earlier releases, which open pull requests still have."""
 
+from pic.model import earlier_digests
 from pic.model.notices import Held, Verdict
 from pic.report.layout import markup
 from pic.report.plans import change_rows, markdown
 
-_HEADER = markup.format_header(("Host", "Verdict", "Now", "If approved", "Why", "Digest"))
+_HEADER = markup.format_header(earlier_digests.COMMENT_COLUMNS)
 
 
 def upgrade_report(report: str) -> str:
@@ -35,6 +36,8 @@ def _parse_cell(cell: str) -> str:
 
 def shows_change(head: str, commit: str, held: Held) -> bool:
     """Say whether the head of a comment, after its marker, shows this change for this commit."""
-    new = f"`{held.new}`" if held.new else markup.ABSENT
-    row = f"| `{held.host}` | {held.verdict} | `{held.old}` | {new} | `{held.digest}` |"
-    return head.startswith(f"Planned for commit {commit}.\n") and row in head.split("\n")
+    opening = earlier_digests.format_comment_opening(commit)
+    row = earlier_digests.format_comment_row(
+        held.host, held.verdict, held.old, held.new, held.digest
+    )
+    return head.startswith(opening) and row in head.split("\n")

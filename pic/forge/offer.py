@@ -12,6 +12,7 @@ from dataclasses import replace
 from itertools import takewhile
 
 from pic.forge import earlier_comments, inert
+from pic.model import formats
 from pic.model.notices import Held
 from pic.report.layout.blocks import format_count
 from pic.report.plans import change_rows, markdown
@@ -26,7 +27,6 @@ _LONGEST_FACT = 302
 # More text above the table would push it out of sight.
 _LONGEST_LEAD = 6_000
 _MOST_LEAD_LINES = 30
-_END = "<!-- pic:report -->"
 _TABLE = f"\n\n{markdown.HEADER}\n"
 _DIGEST = re.compile(r"`([0-9a-f]{16})`$")
 _BY_HAND = "For any other held change, see `pic help pipelines#approve-by-hand`."
@@ -35,11 +35,11 @@ _TRIMMED = "\n**Trimmed.** The artifact of the job has the whole report."
 
 def format_marker(stack: str) -> str:
     """Return the first line of a report and of its comment."""
-    return f"<!-- pic:review:{PROJECT}.{stack} -->\n"
+    return formats.format_comment_marker(PROJECT, stack)
 
 
 def _format_opening(stack: str, commit: str) -> str:
-    return f"{format_marker(stack)}<!-- pic:planned for commit {commit} -->\n"
+    return format_marker(stack) + formats.format_commit_marker(commit)
 
 
 def format_comment(stack: str, commit: str, report: str, instead_of_label: str = "") -> str:
@@ -65,7 +65,7 @@ def format_comment(stack: str, commit: str, report: str, instead_of_label: str =
             f"\n\n{markdown.APPROVAL}\n"
             f"> {instead_of_label or _describe_how_to_approve(digests, rows)}"
         )
-    head += f"\n\n{_END}"
+    head += f"\n\n{formats.COMMENT_HEAD_END}"
     shown = _select_fitting_pieces(rest, LONGEST - len(head.encode()))
     if len(shown) < len(rest):
         shown.append(_TRIMMED)
@@ -154,7 +154,7 @@ def is_about_commit(text: str, stack: str, commit: str) -> bool:
 
 def shows_change(text: str, stack: str, commit: str, held: Held) -> bool:
     """Say whether the head of a comment shows exactly this change, for this commit."""
-    head, end, _ = text.partition(f"\n{_END}")
+    head, end, _ = text.partition(f"\n{formats.COMMENT_HEAD_END}")
     if not end:
         return False
     if not head.startswith(_format_opening(stack, commit)):

@@ -5,6 +5,7 @@ matches what a release has stored. A report may show a format, but no digest has
 """
 
 import re
+from collections.abc import Iterable
 
 # The marks and notes of a register's entries.
 
@@ -55,6 +56,92 @@ def format_revoked_note(names: set[str]) -> str:
 def parse_revoked_note(text: str) -> list[str]:
     """Return the names in a value of `REVOKED_NOTE`."""
     return text.split()
+
+
+# Other values in a register's entries.
+
+# The values of `GoneBy`.
+GONE_BY_PIC = "pic"
+GONE_BY_KUBERNETES = "kubernetes"
+GONE_BY_OWNER = "owner"
+GONE_BY_ACKNOWLEDGED = "acknowledged"
+GONE_BY_RENAMED = "renamed"
+# The values of `Barrier`.
+BARRIER_LOGIN = ""
+BARRIER_ADDRESS_LIST = "rules"
+BARRIER_BLOCK = "block"
+BARRIER_UNREAD_RULES = "unread"
+# Stands for the value of a header that may be a credential.
+HIDDEN_VALUE = "(hidden)"
+# The parts of a `spec_hash`, which `serialise` and `writes` explain.
+SPEC_HASH_PREFIX = "2-"
+SPEC_HASH_UNSETTLED = "2-unsettled"
+SPEC_HASH_UNCONFIRMED = "2-unnoted"
+SPEC_HASH_EDITED = "-edited"
+
+
+# The names that tell a later run why pic has blocked or disabled a resource in Pangolin.
+
+TEMPORARY_BLOCK_SUFFIX = " (pic changes its login)"
+SUSPENDED_SUFFIX = " (disabled by pic)"
+
+
+# The kinds of digests, and the owners of a host.
+
+RUN_DIGEST_LENGTH = 12
+# The values of `Verdict`.
+VERDICT_WEAKENED = "weakened"
+VERDICT_MOVED = "moved"
+VERDICT_REMOVED = "removed"
+VERDICT_OUTSIDE = "outside"
+VERDICT_RETARGETED = "retargeted"
+VERDICT_SHADOWING = "shadowing"
+VERDICT_SHARED = "shared"
+# In place of a verdict, in the digest that makes a guest's namespace an owner.
+GUEST_JOINED = "joined"
+# Begins the digest that approves several changes at once.
+ALL_CHANGES = "all"
+UNKNOWN_OWNER = "an unknown namespace"
+
+
+def join_names(names: Iterable[str]) -> str:
+    """Return some names as one text, such as `blog and shop`."""
+    return " and ".join(names)
+
+
+def format_offered_move(old_owners: str, old_access: str, new_owners: str, new_access: str) -> str:
+    """Return the move of a host to a namespace that claims it."""
+    return f"from {old_owners} ({old_access}) to {new_owners} ({new_access})"
+
+
+# The comment on a pull request. A deployment accepts an approval only if the comment has the cells
+# that it computes itself. Those include the old and the new value of the change.
+
+COMMENT_COLUMNS = ("Host", "Change", "Before", "After", "Why")
+COMMENT_HEAD_END = "<!-- pic:report -->"
+EMPTY_CELL = "—"
+CELL_PORT = "port"
+CELL_RECORD = "DNS record"
+CELL_BECOMES_PUBLIC = "becomes public"
+CELL_ADDED_AS_PUBLIC = "added as public"
+CELL_WEAKENED = "lets more visitors in"
+CELL_SHARED = "may expose more"
+CELL_SHADOWING = "takes a server's name"
+CELL_MOVED = "moved"
+CELL_RETARGETED = "leads elsewhere"
+CELL_REMOVED = "removed"
+CELL_OUTSIDE = "leaves this stack"
+CELL_HELD = "(held)"
+
+
+def format_comment_marker(project: str, stack: str) -> str:
+    """Return the first line of a comment."""
+    return f"<!-- pic:review:{project}.{stack} -->\n"
+
+
+def format_commit_marker(commit: str) -> str:
+    """Return the second line of a comment."""
+    return f"<!-- pic:planned for commit {commit} -->\n"
 
 
 # Access and its widenings.
@@ -121,7 +208,111 @@ def format_detached_policy(policy_id: int) -> str:
     return f"shared policy {policy_id} detached"
 
 
-# Backends, proxies, and settings from the dashboard.
+# Backends, and the routes and filters of proxies.
+
+# The values of `FilterKind`.
+FILTER_HARMLESS = "harmless"
+FILTER_LOGIN = "login"
+FILTER_EXTERNAL_CHECK = "external check"
+FILTER_ADDRESS_LIST = "address list"
+FILTER_UNKNOWN = "unknown"
+FILTER_UNLISTED = "unlisted"
+FILTER_UNREAD_PROXY = "unread proxy"
+# The names of filters that are no object and no annotation.
+UNPARSED_RULE = "a rule"
+UNPARSED_SPEC = "a spec"
+UNTYPED_FILTER = "a filter without a type"
+CLIENT_IP_MATCHER = "ClientIP"
+RULE_FILTERS = "filters"
+LISTENER_FILTERS = "listeners.filters"
+LISTENER_TLS = "listeners.tls"
+FRONTEND_TLS = "spec.tls.frontend"
+# Why an address list may not apply.
+SERVED_ELSEWHERE_DOUBT = (
+    "It seems to be served at another address or port, but by the same controller"
+)
+OTHER_PROXY_DOUBT = "That annotation is for another proxy, so this one lets everyone in"
+DENIED_BY_PATH_DOUBT = (
+    "The rules deny its paths, but a path with ..%2F in it can get past such a rule"
+)
+# In place of a route's paths.
+DEFAULT_BACKEND = "the default backend"
+# The visitors for whom a route is approved, beyond those who log in.
+FOR_STRANGERS = "strangers"
+FOR_EVERYONE = "everyone"
+# The token for the routes of the namespaces that pic does not read.
+ROUTES_OF_UNREAD_NAMESPACES = "*"
+# Begins the tokens that stay in the register while their route is absent.
+LASTING = "#"
+# The mark that all routes for exactly one host share.
+HOST_MARK = "*"
+
+
+def format_backend_address(address: str, port: int) -> str:
+    """Return a backend, such as `10.0.0.1:80`."""
+    return f"{address}:{port}"
+
+
+def format_backend_addresses(addresses: Iterable[str]) -> str:
+    """Return some backends as one sorted text."""
+    return ", ".join(sorted(addresses))
+
+
+def format_route_path(path: str, host: str) -> str:
+    """Return a path. For a wildcard or an empty host, it reads like `/api of *.example.com`."""
+    if not host:
+        return f"{path} of every host"
+    return f"{path} of {host}" if "*" in host else path
+
+
+def format_route_token(kind: str, route: str, digest: str) -> str:
+    """Return `apps/shop@hash` for an Ingress, and `HTTPRoute/apps/shop@hash` for an HTTPRoute."""
+    prefix = "" if kind == "Ingress" else f"{kind}/"
+    return f"{prefix}{route}@{digest[:8]}"
+
+
+def format_default_backends(count: int, first: str) -> str:
+    """Return the title of the route that stands for many default backends."""
+    return f"{count} Ingresses such as {first}"
+
+
+def format_field_filter(field: str, title: str) -> str:
+    """Return the name of a filter that is a field of the object with this title."""
+    return f"{field} on {title}"
+
+
+# The settings from Pangolin's dashboard that a deletion loses.
+
+LOST_SSO = "its login (sso)"
+LOST_CERTIFICATE = "its requirement of a client certificate"
+LOST_WHITELIST = "its whitelist"
+LOST_HOST_HEADER = "its Host header"
+LOST_REQUEST_HEADERS = "its request headers"
+LOST_RESPONSE_HEADERS = "its response headers"
+# By the part of a policy, in the order in which a digest has them.
+LOST_LISTS = {
+    "roles": "its roles",
+    "users": "its users",
+    "emails": LOST_WHITELIST,
+    "rules": "its rules",
+    "links": "its share links",
+    "clients": "its clients",
+}
+
+
+def format_lost_credential(part: str) -> str:
+    """Return a lost credential, such as `its PIN`."""
+    return f"its {WAYS_IN[part]}"
+
+
+def format_lost_list(part: str, count: int) -> str:
+    """Return a lost list with its length, such as `its share links (2)`."""
+    return f"{LOST_LISTS[part]} ({count})"
+
+
+def format_lost_headers(loss: str, names: Iterable[str]) -> str:
+    """Return the lost headers of requests or of responses, with their names."""
+    return f"{loss} ({', '.join(names)})"
 
 
 # The old and the new value of a guarded change.

@@ -6,6 +6,8 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from ipaddress import ip_network
 
+from pic.model import formats
+
 # Stands for all ranges in which no tunnel runs. RFC 5737 reserves it for documentation.
 ELSEWHERE = "192.0.2.0/24"
 _POD_NETWORKS = tuple(
@@ -64,13 +66,13 @@ class FilterKind(StrEnum):
         UNREAD_PROXY: It stands for all policies of a proxy that pic does not understand.
     """
 
-    HARMLESS = "harmless"
-    LOGIN = "login"
-    EXTERNAL_CHECK = "external check"
-    ADDRESS_LIST = "address list"
-    UNKNOWN = "unknown"
-    UNLISTED = "unlisted"
-    UNREAD_PROXY = "unread proxy"
+    HARMLESS = formats.FILTER_HARMLESS
+    LOGIN = formats.FILTER_LOGIN
+    EXTERNAL_CHECK = formats.FILTER_EXTERNAL_CHECK
+    ADDRESS_LIST = formats.FILTER_ADDRESS_LIST
+    UNKNOWN = formats.FILTER_UNKNOWN
+    UNLISTED = formats.FILTER_UNLISTED
+    UNREAD_PROXY = formats.FILTER_UNREAD_PROXY
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,6 +15,7 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import NamedTuple
 
+from pic.model import formats
 from pic.model.access_control.access import NO_ACCESS, Access, AccessRule
 from pic.model.access_control.former_names import FormerName
 from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part, make_declared_policy
@@ -43,11 +44,11 @@ class GoneBy(StrEnum):
     RENAMED: Its resource has become another host, by a rename in Pangolin's dashboard.
     """
 
-    PIC = "pic"
-    KUBERNETES = "kubernetes"
-    OWNER = "owner"
-    ACKNOWLEDGED = "acknowledged"
-    RENAMED = "renamed"
+    PIC = formats.GONE_BY_PIC
+    KUBERNETES = formats.GONE_BY_KUBERNETES
+    OWNER = formats.GONE_BY_OWNER
+    ACKNOWLEDGED = formats.GONE_BY_ACKNOWLEDGED
+    RENAMED = formats.GONE_BY_RENAMED
 
 
 class Barrier(StrEnum):
@@ -59,10 +60,10 @@ class Barrier(StrEnum):
     UNREAD_RULES: Rules that pic has failed to read.
     """
 
-    LOGIN = ""
-    ADDRESS_LIST = "rules"
-    BLOCK = "block"
-    UNREAD_RULES = "unread"
+    LOGIN = formats.BARRIER_LOGIN
+    ADDRESS_LIST = formats.BARRIER_ADDRESS_LIST
+    BLOCK = formats.BARRIER_BLOCK
+    UNREAD_RULES = formats.BARRIER_UNREAD_RULES
 
 
 @dataclass(frozen=True, slots=True)
@@ -323,7 +324,7 @@ class HostEntry(HostOrPort):
     @property
     def owners_text(self) -> str:
         """The host's owners as a report names them, such as "blog and shop"."""
-        return " and ".join(self.tenants) or self.namespace or "an unknown namespace"
+        return formats.join_names(self.tenants) or self.namespace or formats.UNKNOWN_OWNER
 
     def is_owned_outside(self, namespaces: Collection[str]) -> bool:
         """Say whether the host has known owners, and none of them is among `namespaces`.

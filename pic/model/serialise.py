@@ -5,7 +5,7 @@ import json
 import re
 from collections.abc import Mapping, Sequence
 
-from pic.model import names
+from pic.model import formats, names
 from pic.model.access_control import access
 from pic.model.backends import Backend, serialise_route
 from pic.model.ingress import Owner
@@ -180,12 +180,12 @@ def rank_backend(backend: Backend) -> Order:
 
 _LENGTH = 12  # hexadecimal digits
 # Release 0.1.0 read no access back, and wrote no prefix. So each of its hosts is read once.
-_PREFIX = "2-"
+_PREFIX = formats.SPEC_HASH_PREFIX
 # No plan has this hash, so the host is read in every run.
-UNSETTLED = f"{_PREFIX}unsettled"
+UNSETTLED = formats.SPEC_HASH_UNSETTLED
 # Follows the hash of a host that someone has edited in Pangolin while pic could not repair it. No
 # plan has such a hash either, and it still says what pic has deployed.
-EDITED = "-edited"
+EDITED = formats.SPEC_HASH_EDITED
 
 
 def hash_spec(spec: Spec) -> str:

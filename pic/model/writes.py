@@ -12,6 +12,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
 from pic.core.json_values import MalformedError, as_map
+from pic.model import formats
 from pic.model.access_control import access
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.resource_id import ResourceId
@@ -21,7 +22,7 @@ from pic.model.resource_id import ResourceId
 BEGUN = "/unconfirmed"
 # Begins the `spec_hash` of an entry whose unconfirmed write is missing from the record of writes.
 # No real hash begins like this, so the entry matches no plan.
-_UNCONFIRMED_PREFIX = "2-unnoted"
+_UNCONFIRMED_PREFIX = formats.SPEC_HASH_UNCONFIRMED
 
 
 @dataclass(frozen=True, slots=True)

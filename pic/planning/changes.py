@@ -7,14 +7,12 @@ part of the changes, so that an acknowledgement covers exactly that.
 `compute_changes` is the entry point. `classification` judges its result for the reports.
 """
 
-import hashlib
-import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field, replace
 from operator import attrgetter
 
 from pic.core import wording
-from pic.model import field_paths
+from pic.model import earlier_digests, field_paths, formats
 from pic.model.host_status import HostStatus
 from pic.model.ingress import Key, Owner
 from pic.model.notices import Held, format_approval_digests, make_digest
@@ -28,7 +26,6 @@ from pic.model.plan import (
 )
 from pic.model.read_failures import ReadFailure
 from pic.model.register import HostEntry
-from pic.model.serialise import Json
 from pic.model.snapshot import Snapshot
 from pic.planning.hosts.effective_access import list_lost_protections
 from pic.planning.ownership import change_reasons, unconfirmed_writes
@@ -40,8 +37,6 @@ from pic.planning.record_changes import (
     RecordChanges,
     compute_record_changes,
 )
-
-DIGEST_LENGTH = 12
 
 
 @dataclass(frozen=True, slots=True)
@@ -230,27 +225,20 @@ class Changes:
             records = []
         if self.no_record_survives and not self.no_host_survives:
             hosts = []
-        return make_digest(self.stack, self.cluster_id, hosts, records)[:DIGEST_LENGTH]
+        return make_digest(self.stack, self.cluster_id, hosts, records)[: formats.RUN_DIGEST_LENGTH]
 
     @property
     def earlier_digest(self) -> str:
         """The digest of releases before 0.3, which names the removals, moves and weakenings."""
-        content: Json = {
-            "stack": self.stack,
-            "cluster": self.cluster_id,
-            "removed": [[live.host, *live.key] for live in self.removed],
-            "moved": [[move.live.host, *move.live.key, *move.resource.key] for move in self.moved],
-            "weakened": [[weakening.host, weakening.field] for weakening in self.weakened],
-        }
-        # Those releases removed such a host, so none of their digests lifts a refusal to close it.
-        if self.closing:
-            content["closing"] = dict(self.closing)
-        # Without removed records the key is absent, so a digest does not depend on whether Pi-hole
-        # is a target.
-        if self.records.removed:
-            content["records"] = [[live.host, live.ip] for live in self.records.removed]
-        text = json.dumps(content, sort_keys=True)
-        return hashlib.sha256(text.encode()).hexdigest()[:DIGEST_LENGTH]
+        return earlier_digests.compute_run_digest(
+            stack=self.stack,
+            cluster_id=self.cluster_id,
+            removed=[[live.host, *live.key] for live in self.removed],
+            moved=[[move.live.host, *move.live.key, *move.resource.key] for move in self.moved],
+            weakened=[[weakening.host, weakening.field] for weakening in self.weakened],
+            closing=self.closing,
+            removed_records=[[live.host, live.ip] for live in self.records.removed],
+        )
 
     @property
     def acknowledge_all(self) -> str:

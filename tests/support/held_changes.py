@@ -27,6 +27,7 @@ from pic.model.published import (
 from pic.model.resource_id import ResourceId
 from pic.model.snapshot import Snapshot, Unreadable
 from pic.run import plan_steps
+from pic.run.stack_config import StackConfig
 from pic.snapshot import assemble
 from pic.targets import registry
 from tests.support import api, tenants
@@ -57,14 +58,19 @@ class Change:
 
     def plan(self, **settings: object) -> Plan:
         """Return the plan of the last run."""
+        return plan_steps.build_plan(*self.prepare_last_run(**settings))
+
+    def prepare_last_run(self, **settings: object) -> tuple[StackConfig, Snapshot]:
+        """Deploy the earlier runs, and return the input of the last one."""
         world = World(**{**API, "readSecrets": True, **self.settings})
         deployed = Snapshot(registers={}, records=())
         for objects in self.runs[:-1]:
-            deployed = tenants.deployed(deployed, self._plan_run(world, objects, deployed))
+            plan = plan_steps.build_plan(*self._prepare_run(world, objects, deployed))
+            deployed = tenants.deployed(deployed, plan)
             if world.config.settings.capabilities.direct:
                 deployed = replace(deployed, live=tuple(map(self._observe_host, deployed.live)))
         world.values |= {**self.later_settings, **settings}
-        return self._plan_run(world, self.runs[-1], deployed)
+        return self._prepare_run(world, self.runs[-1], deployed)
 
     def _observe_host(self, live: LiveResource) -> LiveResource:
         if live.host != HOST:
@@ -75,7 +81,9 @@ class Change:
         )
         return tenants.in_pangolin(live, found=found, spec=spec, owners=(), **self.live)
 
-    def _plan_run(self, world: World, objects: Sequence[Object], deployed: Snapshot) -> Plan:
+    def _prepare_run(
+        self, world: World, objects: Sequence[Object], deployed: Snapshot
+    ) -> tuple[StackConfig, Snapshot]:
         # pic refuses a run that removes every host or every record.
         stays = with_keys(api.ingress("stays", "stays.example.com", namespace="stays"), RECORD)
         snapshot = replace(
@@ -88,7 +96,7 @@ class Change:
         if snapshot.published:
             memory = plan_steps.build_memory(config, snapshot)
             snapshot = registry.resolve_ownership(snapshot, memory, config.settings)
-        return plan_steps.build_plan(config, snapshot)
+        return config, snapshot
 
 
 def make_ingress(namespace: str = "apps", **options: str) -> Object:

@@ -12,6 +12,7 @@ from ipaddress import ip_network
 from typing import Any, Protocol
 
 from pic.core.json_values import Raw, as_list, as_map, as_str
+from pic.model import formats
 from pic.model.access_control import rule_paths
 from pic.model.access_control.rule_kinds import RULE_KINDS, RuleKind, Trait
 from pic.model.access_control.rule_values import COUNTRIES, is_every_path
@@ -61,7 +62,7 @@ class AccessRule:
 
     @property
     def written(self) -> str:
-        """The rule as it was given. Digests and the register have it so, and must not change."""
+        """The rule as it was given, which is how digests and the register have it."""
         return " ".join((self.action, *self.spelling))
 
     @property
@@ -423,7 +424,7 @@ def format_header_lines(rows: object) -> tuple[str, ...]:
         name = as_str(header.get("name"))
         value = as_str(header.get("value"))
         if value and is_secret_header(name):
-            value = "(hidden)"
+            value = formats.HIDDEN_VALUE
         lines.append(f"{name}: {value}")
     return tuple(sorted(lines))
 

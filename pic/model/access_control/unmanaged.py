@@ -9,8 +9,9 @@ from collections.abc import Iterator
 from typing import Any
 
 from pic.core.json_values import Raw, as_int, as_list, as_str
-from pic.model.access_control.access import CREDENTIALS, AccessRule, parse_rule
-from pic.model.access_control.policy import OPEN, PART_LABELS, SECRETS, AccessPolicy, Part
+from pic.model import formats
+from pic.model.access_control.access import AccessRule, parse_rule
+from pic.model.access_control.policy import OPEN, SECRETS, AccessPolicy, Part
 
 # A longer list of rules counts as unknown, and a longer whitelist is cut, so that nobody can fill
 # the register from the dashboard.
@@ -56,15 +57,15 @@ def select_protection(found: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
 def describe_protections(policy: AccessPolicy) -> Iterator[str]:
     """Yield each protection of a policy without its value, such as "its share links (2)"."""
     if policy.sso:
-        yield "its login (sso)"
+        yield formats.LOST_SSO
     for credential in policy.credentials:
-        yield f"its {CREDENTIALS[credential]}"
+        yield formats.format_lost_credential(credential)
     if policy.certificate:
-        yield "its requirement of a client certificate"
-    for part, label in PART_LABELS.items():
+        yield formats.LOST_CERTIFICATE
+    for part in formats.LOST_LISTS:
         if values := getattr(policy, part):
             count = values if isinstance(values, int) else len(values)
-            yield f"its {label} ({count})"
+            yield formats.format_lost_list(part, count)
 
 
 def as_json(policy: AccessPolicy) -> dict[str, object]:

@@ -13,6 +13,7 @@ from dataclasses import dataclass, replace
 
 from pic.core import wording
 from pic.core.remedies import Approve
+from pic.model import formats
 from pic.model.access_control import unmanaged
 from pic.model.access_control.policy import OPEN, make_declared_policy
 from pic.model.ingress import Ingress, Key
@@ -32,8 +33,6 @@ from pic.planning.ownership.memory import FollowUp, Memory
 FINISH = "The host has moved there from this namespace. Remove the host here to finish the move"
 _CHOOSE = "To end the conflict, change or remove the host in one of the two"
 _ALREADY_OWNS = "its namespace already owns the host"
-# Digests are made of it.
-_MOVE_TEMPLATE = "from {} ({}) to {} ({})"
 _NO_FOLLOW_UP = FollowUp()
 
 
@@ -106,21 +105,19 @@ def _make_move_offer(
     # If the host would lose all its owners, name them, and not the namespace of its object.
     if entry.is_owned_outside(new_namespaces):
         old_owners = entry.owners_text
-        new_owners = " and ".join(new_namespaces)
-    change = _MOVE_TEMPLATE.format(
-        old_owners,
-        protections.describe_policy(before),
-        new_owners,
-        protections.describe_policy(after),
+        new_owners = formats.join_names(new_namespaces)
+    change = (
+        f"from {old_owners} ({protections.describe_policy(before)})"
+        f" to {new_owners} ({protections.describe_policy(after)})"
     )
-    hashed_change = _MOVE_TEMPLATE.format(
+    hashed_change = formats.format_offered_move(
         old_owners,
         protections.describe_for_digest(before),
         new_owners,
         protections.describe_for_digest(after),
     )
     # Releases before 0.3 made the digest from this text, and that digest is still accepted.
-    earlier_change = _MOVE_TEMPLATE.format(
+    earlier_change = formats.format_offered_move(
         entry.namespace,
         protections.format_digest_token(entry.declared),
         home,

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Any
 
+from pic.model import formats
 from pic.model.access_control import unmanaged
 from pic.model.access_control.access import Access, HeaderNames, list_header_names
 from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part, is_address_list
@@ -24,7 +25,7 @@ def describe_settings(live: LiveResource, memory: Memory) -> list[str]:
     entry = _find_or_make_entry(live, memory)
     if live.policy.emails == () and not entry.access.emails:
         # The whitelist is on, and its addresses are unread or there are none.
-        phrases.append("its whitelist")
+        phrases.append(formats.LOST_WHITELIST)
     # `find_access_to_clear` adds the parts that an unconfirmed write of pic was to remove.
     own = entry.access.with_defaults(memory.find_access_to_clear(live.host))
     return phrases + _describe_headers(live.headers, own)
@@ -122,16 +123,16 @@ def _describe_headers(live: HeaderNames, own: Access) -> list[str]:
     `own` has the headers that pic has set. A phrase names headers, but never their values.
     """
     phrases = []
-    for noun, names, own_lines in (
-        ("request headers", live.request, own.headers),
-        ("response headers", live.response, own.response_headers),
+    for loss, names, own_lines in (
+        (formats.LOST_REQUEST_HEADERS, live.request, own.headers),
+        (formats.LOST_RESPONSE_HEADERS, live.response, own.response_headers),
     ):
         # An empty list means that pic has begun to remove its headers.
         if own_lines == ():
             continue
         own_names = list_header_names(own_lines or ())
         if by_hand := [name for name in names if name not in own_names]:
-            phrases.append(f"its {noun} ({', '.join(by_hand)})")
+            phrases.append(formats.format_lost_headers(loss, by_hand))
     if live.host and HOST_HEADER not in own.pass_through:
-        phrases.append("its Host header")
+        phrases.append(formats.LOST_HOST_HEADER)
     return phrases

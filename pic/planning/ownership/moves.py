@@ -8,6 +8,7 @@ ones. An object of an operator needs no record, since its move replaces it whole
 from collections.abc import Sequence
 from dataclasses import replace
 
+from pic.model import formats
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry, LastMove
 from pic.model.spec import Spec
@@ -90,13 +91,10 @@ def has_former_backend(entry: HostEntry, live: LiveResource | None) -> bool:
 
 
 def describe_backends(spec: Spec) -> str:
-    """Return the backends of a resource as sorted text, such as `10.0.0.1:80, 10.0.0.2:80`.
-
-    The digests with which users approve changes are hashed from this text, so it must not change.
-    """
-    return ", ".join(sorted(_collect_backend_addresses(spec)))
+    """Return the backends of a resource as sorted text, such as `10.0.0.1:80, 10.0.0.2:80`."""
+    return formats.format_backend_addresses(_collect_backend_addresses(spec))
 
 
 def _collect_backend_addresses(spec: Spec) -> set[str]:
     """Return the backends of a resource, each as `address:port`."""
-    return {f"{backend.ip}:{backend.port}" for backend in spec.targets}
+    return {formats.format_backend_address(backend.ip, backend.port) for backend in spec.targets}

@@ -8,10 +8,11 @@ import re
 from collections.abc import Sequence
 
 from pic.core.text import make_visible, take_last_words
+from pic.model import formats
 
 # An annotation may be 256 KiB long.
 MAX_TEXT = 400
-ABSENT = "—"
+ABSENT = formats.EMPTY_CELL
 # References that need no sign: a ticket such as GH-1, a commit, and a web address.
 REFERENCE = re.compile(r"[A-Za-z0-9_]-[0-9]|[0-9a-fA-F]{7}|(?i:www)(?:\.|$)")
 _LONGEST_END = 120

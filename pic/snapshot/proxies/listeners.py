@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from pic.core.json_values import Raw, as_str
+from pic.model import formats
 from pic.model.proxies import CERTIFICATE, Filter, FilterKind
 from pic.snapshot.loose import get_map, get_maps, get_str
 from pic.snapshot.projection import ISTIO_TLS_MODE
@@ -20,19 +21,19 @@ def parse_filters(spec: Raw, title: str, gateway: Raw, gateway_title: str) -> It
     for listener in get_maps(spec, "listeners"):
         section = as_str(listener.get("name"))
         if content := as_str(listener.get("filters")):
-            name = f"listeners.filters on {title}"
+            name = formats.format_field_filter(formats.LISTENER_FILTERS, title)
             yield Filter(FilterKind.UNKNOWN, name, "pic cannot read", content, section=section)
         if listener.get("protocol") != "HTTPS":
             continue
         if _requires_certificate(
             _find_frontend_tls(gateway, listener.get("port")).get("validation")
         ):
-            name = f"spec.tls.frontend on {gateway_title}"
+            name = formats.format_field_filter(formats.FRONTEND_TLS, gateway_title)
             yield Filter(FilterKind.ADDRESS_LIST, name, CERTIFICATE, section=section)
         tls = get_map(listener, "tls")
         is_mutual = get_str(tls, "options", ISTIO_TLS_MODE) in ("MUTUAL", "ISTIO_MUTUAL")
         if is_mutual or _requires_certificate(tls.get("frontendValidation")):
-            name = f"listeners.tls on {title}"
+            name = formats.format_field_filter(formats.LISTENER_TLS, title)
             yield Filter(FilterKind.ADDRESS_LIST, name, CERTIFICATE, section=section)
 
 

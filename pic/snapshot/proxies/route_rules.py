@@ -1,6 +1,7 @@
 """Parses a rule of an HTTPRoute as its Gateway serves it. No I/O."""
 
 from pic.core.json_values import MalformedError, Raw, as_int, as_maps, as_str
+from pic.model import formats
 from pic.model.proxies import (
     ADDRESS_HEADER,
     Filter,
@@ -45,7 +46,7 @@ def parse_proxy_rule(body: Raw, namespace: str, title: str, *, redirects: bool) 
         try:
             written += as_maps(holder.get("filters") or None, "filters")
         except MalformedError:
-            found.append(_make_unknown_filter("filters", title))
+            found.append(_make_unknown_filter(formats.RULE_FILTERS, title))
     extensions = []
     for item in written:
         kind = as_str(item.get("type"))
@@ -60,11 +61,11 @@ def parse_proxy_rule(body: Raw, namespace: str, title: str, *, redirects: bool) 
                 )
             )
         elif kind == "ExternalAuth":
-            name = f"{kind} on {title}"
+            name = formats.format_field_filter(kind, title)
             spec_hash = hash_value(item.get("externalAuth"))
             found.append(Filter(FilterKind.EXTERNAL_CHECK, name, spec_hash=spec_hash))
         elif kind not in _HARMLESS_FILTERS:
-            found.append(_make_unknown_filter(kind or "a filter without a type", title))
+            found.append(_make_unknown_filter(kind or formats.UNTYPED_FILTER, title))
     matches = as_maps(body.get("matches"), "matches")
     headers = (
         get_str(header, "name") for match in matches for header in get_maps(match, "headers")
@@ -85,7 +86,9 @@ def parse_proxy_rule(body: Raw, namespace: str, title: str, *, redirects: bool) 
 
 
 def _make_unknown_filter(what: str, title: str) -> Filter:
-    return Filter(FilterKind.UNKNOWN, f"{what[:80]} on {title}", "pic cannot read")
+    return Filter(
+        FilterKind.UNKNOWN, formats.format_field_filter(what[:80], title), "pic cannot read"
+    )
 
 
 def _parse_path_match(match: Raw) -> PathMatch:

@@ -11,10 +11,11 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
 from pic.model.access_control.policy import AccessPolicy
+from pic.model.formats import HOST_MARK
 from pic.model.notices import Verdict, make_digest
 from pic.model.register import ProxyEntry
 from pic.planning.guard.proxies.missed_filters import FilterHistory, may_replace_login
-from pic.planning.guard.proxies.route_marks import HOST_MARK, RouteMarks
+from pic.planning.guard.proxies.route_marks import RouteMarks
 from pic.planning.guard.subjects import GuardedChange, HostSubject
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.routes import ProxyRoute

@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import cache
 
 from pic.core import wording
-from pic.model import reach
+from pic.model import formats, reach
 from pic.model.access_control.policy import AccessLevel, AccessPolicy, make_declared_policy
 from pic.model.access_control.widening import find_widenings
 from pic.model.ingress import UNLISTED
@@ -31,9 +31,6 @@ from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
 from pic.settings.kinds import select_optional_kinds
-
-# The token for the routes of the namespaces that pic does not read.
-_ROUTES_OF_UNREAD_NAMESPACES = "*"
 
 
 class OptIns:
@@ -101,7 +98,7 @@ class OptIns:
         if self._settings.namespaces:
             setting = wording.name_setting("namespaces")
             description = f"any route for it outside {setting}, which pic does not read"
-            yield ExposedItem.of_unread(_ROUTES_OF_UNREAD_NAMESPACES, description)
+            yield ExposedItem.of_unread(formats.ROUTES_OF_UNREAD_NAMESPACES, description)
 
     def _is_forbidden(self, served: ServedObject, host: str) -> bool:
         """Say whether `pic:hostPolicy` denies a host to the namespace of a served object."""
@@ -184,9 +181,9 @@ def make_exposed_item(
     pic_annotations = sorted(f"{key}={value}" for key, value in written if key.startswith(PREFIX))
     approvals = make_approval_tokens(served.routes, *pic_annotations)
     if strangers.can_enter(policy):
-        approvals |= make_approval_tokens(served.routes, *pic_annotations, "strangers")
+        approvals |= make_approval_tokens(served.routes, *pic_annotations, formats.FOR_STRANGERS)
     if policy.level is AccessLevel.PUBLIC:
-        approvals |= make_approval_tokens(served.routes, *pic_annotations, "everyone")
+        approvals |= make_approval_tokens(served.routes, *pic_annotations, formats.FOR_EVERYONE)
     token = make_route_token(served.about, *sorted(served.paths), *pic_annotations)
     return ExposedItem(
         token=token, approvals=approvals, cause=served.about.title, description=description

@@ -12,12 +12,11 @@ the protected `/admin`.
 
 from collections.abc import Collection, Iterable
 
+from pic.model.formats import HOST_MARK
 from pic.model.notices import make_digest
 from pic.model.register import hash_source
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost
-
-HOST_MARK = "*"
 
 
 class RouteMarks:

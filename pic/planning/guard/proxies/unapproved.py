@@ -11,10 +11,11 @@ from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
 
 from pic.model.access_control.policy import OPEN
+from pic.model.formats import LASTING
 from pic.model.notices import Verdict
 from pic.planning.guard.subjects import GuardedChange, HostSubject
 from pic.planning.hosts.proxies import exposure
-from pic.planning.hosts.proxies.virtual_hosts import LASTING, RouteFilter, VirtualHost
+from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost
 
 # A host with more tokens keeps only those that it needs now.
 _MOST_TOKENS = 100

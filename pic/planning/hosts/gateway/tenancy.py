@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.core.remedies import Approve
+from pic.model import formats
 from pic.model.ingress import Key, ServiceBackend
 from pic.model.notices import Problem, Reason, make_digest
 from pic.model.register import HostEntry
@@ -194,4 +195,6 @@ def _compute_guest_digest(claims: Sequence[Claim], entry: HostEntry, memory: Mem
     stack = (memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id)
     routes = sorted({claim.ingress.about.title for claim in claims})
     request = entry.owners, routes, protections.serialise_policy(access_merge.merge_policy(claims))
-    return make_digest(*stack, entry.host, "joined", *request, entry.serial, entry.since)
+    return make_digest(
+        *stack, entry.host, formats.GUEST_JOINED, *request, entry.serial, entry.since
+    )

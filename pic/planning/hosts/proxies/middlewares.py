@@ -5,6 +5,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from pic.model import formats
 from pic.model.ingress import Middleware
 from pic.model.proxies import Filter, FilterKind, Reference
 from pic.settings.kinds import HARMLESS_MIDDLEWARES, MIDDLEWARE_LOGINS
@@ -102,11 +103,11 @@ def _list_risky_filters(name: str, middleware: Middleware) -> Iterator[Filter]:
     spec_hash = middleware.spec_hash
     if "forwardAuth" in middleware.types:
         yield Filter(FilterKind.EXTERNAL_CHECK, name, spec_hash=spec_hash)
-    if plugins := " and ".join(middleware.plugins):
+    if plugins := formats.join_names(middleware.plugins):
         # The plugins' names become the filter's `content`, so a new plugin needs a new approval.
         detail = f"runs the plugin {plugins}"
         yield Filter(FilterKind.UNKNOWN, name, detail, plugins, spec_hash=spec_hash)
-    elif others := " and ".join(sorted(set(middleware.types) - _KNOWN_TYPES)):
+    elif others := formats.join_names(sorted(set(middleware.types) - _KNOWN_TYPES)):
         yield Filter(
             FilterKind.UNKNOWN, name, f"has the type {others}", others, spec_hash=spec_hash
         )

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import KW_ONLY, dataclass, field, replace
 from functools import cache
 
-from pic.model import names
+from pic.model import formats, names
 from pic.model.ingress import (
     UNLISTED,
     Ingress,
@@ -87,16 +87,10 @@ class ProxyRoute:
 
     @property
     def shown_paths(self) -> list[str]:
-        """The route's paths for a message. Approval tokens hash these texts, so they must stay.
-
-        A path of a wildcard or of an empty host names that too, as in `/api of *.example.com`.
-        """
+        """The route's paths, as messages and approval tokens have them."""
         if self.is_default:
-            return ["the default backend"]
-        where = ""
-        if not self.host or "*" in self.host:
-            where = f" of {self.host or 'every host'}"
-        return [f"{match.path}{where}" for match in self.rule.paths]
+            return [formats.DEFAULT_BACKEND]
+        return [formats.format_route_path(match.path, self.host) for match in self.rule.paths]
 
 
 def parse_traefik_annotation(annotations: Mapping[str, str | None], name: str) -> list[str]:
@@ -345,9 +339,9 @@ def _convert_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
         term = traefik_rules.parse(rule.expression)
         filters = list(rule.filters)
         if not traefik_rules.is_readable(term):
-            filters.append(Filter(FilterKind.UNKNOWN, "a rule", "pic cannot parse"))
+            filters.append(Filter(FilterKind.UNKNOWN, formats.UNPARSED_RULE, "pic cannot parse"))
         if traefik_rules.checks_address(term):
-            filters.append(Filter(FilterKind.ADDRESS_LIST, "ClientIP"))
+            filters.append(Filter(FilterKind.ADDRESS_LIST, formats.CLIENT_IP_MATCHER))
         for host in sorted(traefik_rules.find_hosts(term) or [EVERY_HOST]):
             yield ProxyRoute(
                 Ref(INGRESS_ROUTE, route.namespace, route.name),
@@ -366,7 +360,7 @@ def _convert_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
 
 def _convert_unreadable(broken: Unreadable) -> Iterator[ProxyRoute]:
     """Yield a route with an unknown filter for each host of an object that pic cannot parse."""
-    unknown = Filter(FilterKind.UNKNOWN, "a spec", "pic cannot parse")
+    unknown = Filter(FilterKind.UNKNOWN, formats.UNPARSED_SPEC, "pic cannot parse")
     # It may match any path. `conditional` keeps it from counting as a route that takes them all.
     rule = ProxyRule(paths=(replace(EVERY_PATH, conditional=True),), filters=(unknown,))
     software = OF_INGRESS_ROUTES if broken.kind == INGRESS_ROUTE else Software("", broken.kind)

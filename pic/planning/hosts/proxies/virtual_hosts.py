@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cache, cached_property
 
+from pic.model import formats
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.names import INGRESS
 from pic.model.notices import Reason, Ref, Stop, make_digest
@@ -32,16 +33,7 @@ from pic.planning.sources.foreign import filters as keys
 from pic.settings.parse import ForeignProtection, Settings
 
 UNVERIFIED = (FilterKind.UNREAD_PROXY, FilterKind.EXTERNAL_CHECK)
-# Begins the tokens that stay in the register while their route is absent.
-LASTING = "#"
 _MOST_DEFAULTS = 8
-_SERVED_ELSEWHERE_DOUBT = (
-    "It seems to be served at another address or port, but by the same controller"
-)
-_OTHER_PROXY_DOUBT = "That annotation is for another proxy, so this one lets everyone in"
-_DENIED_BY_PATH_DOUBT = (
-    "The rules deny its paths, but a path with ..%2F in it can get past such a rule"
-)
 
 
 @dataclass(frozen=True, eq=False)
@@ -68,12 +60,8 @@ class ServedObject:
 
 
 def make_route_token(route: Ref, *parts: str) -> str:
-    """Return the token by which a digest names `parts` of a route, such as its paths or a filter.
-
-    It reads `apps/shop@hash` for an Ingress, and `HTTPRoute/apps/shop@hash` for an HTTPRoute.
-    """
-    kind = "" if route.kind == INGRESS else f"{route.kind}/"
-    return f"{kind}{route}@{make_digest(*parts)[:8]}"
+    """Return the token by which a digest names `parts` of a route, such as its paths."""
+    return formats.format_route_token(route.kind, str(route), make_digest(*parts))
 
 
 def make_approval_tokens(routes: Iterable[ProxyRoute], *content: str) -> set[str]:
@@ -84,7 +72,7 @@ def make_approval_tokens(routes: Iterable[ProxyRoute], *content: str) -> set[str
         for route in routes
         for path in route.shown_paths
     )
-    return {LASTING + make_digest(*place, *content) for place in places}
+    return {formats.LASTING + make_digest(*place, *content) for place in places}
 
 
 @dataclass(frozen=True, slots=True)
@@ -240,7 +228,7 @@ class VirtualHost:
         ]
         for address_list in self.select_filters(FilterKind.ADDRESS_LIST):
             if not strangers.can_reach(address_list.paths, policy):
-                found.append(replace(address_list, doubt=_DENIED_BY_PATH_DOUBT))
+                found.append(replace(address_list, doubt=formats.DENIED_BY_PATH_DOUBT))
         if self.foreign_protection is ForeignProtection.HOLD:
             found += self.find_unverified_filters(policy)
         return found
@@ -463,12 +451,14 @@ class VirtualHosts:
         ]
         for route_filter in self._list_route_filters(doubtful, proxy):
             if route_filter.filter.kind is FilterKind.ADDRESS_LIST:
-                yield replace(route_filter, doubt=_SERVED_ELSEWHERE_DOUBT)
+                yield replace(route_filter, doubt=formats.SERVED_ELSEWHERE_DOUBT)
         # This proxy ignores another one's annotations, although the author wanted a protection.
         for route in served:
             for address_list in find_annotated_address_lists(route):
                 if address_list not in self._filters_of(route, proxy):
-                    yield RouteFilter(route, address_list, route.rule.paths, _OTHER_PROXY_DOUBT)
+                    yield RouteFilter(
+                        route, address_list, route.rule.paths, formats.OTHER_PROXY_DOUBT
+                    )
 
     def _find_sure_logins(
         self, routes: Sequence[ProxyRoute], proxy: Proxy
@@ -510,7 +500,8 @@ def _shorten_default_backends(defaults: Sequence[ProxyRoute]) -> Sequence[ProxyR
         return defaults
     # An approval covers the stand-in's name, so it ends when `rest` gains or loses an Ingress.
     name = make_digest(*(route.about.title for route in rest))
-    about = Ref(INGRESS, "", name, shown=f"{len(rest)} Ingresses such as {rest[0].about}")
+    title = formats.format_default_backends(len(rest), str(rest[0].about))
+    about = Ref(INGRESS, "", name, shown=title)
     return [*defaults[:_MOST_DEFAULTS], replace(rest[0], about=about)]
 
 

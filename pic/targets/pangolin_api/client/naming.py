@@ -8,6 +8,7 @@ import hashlib
 import re
 from functools import lru_cache
 
+from pic.model import formats
 from pic.model.published import MARK, PublicResource
 
 _LONGEST_STACK = 60
@@ -82,7 +83,7 @@ def format_temporary_block_name(host: str) -> str:
 
     Name and block are sent together, so the run after a kill knows that this block is to be lifted.
     """
-    return f"{host[:_LONGEST_HOST]} (pic changes its login)"
+    return host[:_LONGEST_HOST] + formats.TEMPORARY_BLOCK_SUFFIX
 
 
 def format_suspended_name(host: str) -> str:
@@ -90,7 +91,7 @@ def format_suspended_name(host: str) -> str:
 
     The run that succeeds enables it again. One that someone else has disabled stays so.
     """
-    return f"{host[:_LONGEST_HOST]} (disabled by pic)"
+    return host[:_LONGEST_HOST] + formats.SUSPENDED_SUFFIX
 
 
 def is_marker(nice: str) -> bool:
