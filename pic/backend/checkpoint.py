@@ -16,10 +16,6 @@ from pic.core.json_values import Raw, as_map
 from pic.settings.stack_file import PROJECT
 
 _KNOWN = re.compile(rb'\{\s*"version":\s*[34],')
-_RESOURCES = re.compile(r'"resources":\s*\[\s*')
-# The stack is the first resource, so its outputs are within so many bytes: with few hosts, and
-# with tens of thousands.
-_HEADS = 2**16, 2**20, 2**22, 2**24
 # Without one of these, the CLI may have credentials that pic would look for in vain, for seconds.
 _S3_CREDENTIALS = ("AWS_ACCESS_KEY_ID", "AWS_WEB_IDENTITY_TOKEN_FILE")
 
@@ -65,19 +61,9 @@ def parse_export(content: bytes) -> Raw | None:
 
 
 def parse_outputs(content: bytes) -> Raw | None:
-    """Return the outputs in a state file, without decoding its hosts; None to ask the CLI."""
-    if not content[-8:].rstrip().endswith(b"}"):
-        return None
-    found = (_find_outputs(content[:size].decode(errors="replace")) for size in _HEADS)
-    return next((outputs for outputs in found if outputs is not None), None)
-
-
-def _find_outputs(head: str) -> Raw | None:
-    start = _RESOURCES.search(head)
-    if start is None:
-        return None
+    """Return the outputs of the stack, which is the first resource; None to ask the CLI."""
     try:
-        first = as_map(json.JSONDecoder().raw_decode(head, start.end())[0], "resource")
+        first = as_map(json.loads(content)["checkpoint"]["latest"]["resources"][0], "resource")
         return flatten_outputs(first) if first.get("type") == STACK_TYPE else None
-    except ValueError:
+    except (ValueError, LookupError, TypeError):
         return None

@@ -22,7 +22,6 @@ from pic.cli.main import main
 from pic.cluster import listing
 from pic.core import envelope, http, logs, yaml_text
 from pic.core.errors import EngineError, PicError
-from pic.engine.drive import driver
 from pic.engine.drive.engine import Engine
 from pic.engine.outcome.events import AbortedError, Outcome
 from pic.pangolin_api import plugin
@@ -62,7 +61,6 @@ def run(words, environment, site):
         connected(site),
         patch("pic.engine.drive.engine.make_engine", engine_for),
         patch("pic.targets.pihole.provider.provider.Batcher", _Unbatched),
-        patch.object(driver, "start_module_imports", lambda: None),
         patch.object(yaml_text, "read_with_lines", _once(yaml_text.read_with_lines)),
         patch.object(yaml_text, "read", _once(yaml_text.read)),
     ):

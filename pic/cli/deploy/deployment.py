@@ -17,7 +17,6 @@ from pic.core.errors import HELD, FailedError, TargetError
 from pic.core.pangolin_proxy import choose_proxy
 from pic.engine.drive import driver
 from pic.engine.drive.engine import Engine
-from pic.engine.drive.passes import start_module_imports
 from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from pic.model.problems import ReadyState
@@ -25,8 +24,6 @@ from pic.planning.detail_levels import ReadMode
 from pic.run import https_probe, pending_deletions, provenance, published_status
 from pic.run.run_context import RunContext
 from pic.run.survey import Readings
-
-__all__ = ["deploy", "prepare_engine", "start_module_imports"]
 
 
 def deploy(

@@ -13,7 +13,6 @@ from pic.core import logs, wording
 from pic.core.errors import PicError, SettingsError
 from pic.model.notices import Level, Reason
 from pic.model.published import DetailLevel
-from pic.model.resource_id import ResourceId
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.run import watched_run
 from pic.run.run_context import RunContext
@@ -88,7 +87,9 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Deploy, and write the file of `--report` however that ends."""
-    doubted = _read_from_watcher() if environment.get(watched_run.VARIABLE) else ()
+    doubted = (
+        watched_run.read_start_line(sys.stdin) if environment.get(watched_run.VARIABLE) else ()
+    )
     if doubted is None:
         return 0
     mode = ReadMode.COMPARE if options.full else ReadMode.PLAN
@@ -131,15 +132,6 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
             job_summary.write(record, error, environment)
     return code
-
-
-def _read_from_watcher() -> tuple[ResourceId, ...] | None:
-    """Return the resources that the watcher doubts; None if it does not want the run."""
-    from pic.cli.deploy import deployment  # noqa: PLC0415 - as in `plan_and_deploy`
-
-    # A watcher starts a run only if there is work, so the engine's modules will be needed.
-    deployment.start_module_imports()
-    return watched_run.read_start_line(sys.stdin)
 
 
 def plan_and_deploy(

@@ -14,12 +14,7 @@ from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive import idle_run, migration
 from pic.engine.drive.destruction import Destruction, plan_full_removal, run_until_failure
 from pic.engine.drive.engine import Engine
-from pic.engine.drive.passes import (
-    Passes,
-    Tell,
-    run_and_collect_result,
-    start_module_imports,
-)
+from pic.engine.drive.passes import Passes, Tell, run_and_collect_result
 from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare import last_run, unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan
@@ -68,7 +63,6 @@ def deploy(
         return idle_run.finish_idle_run(context, outputs, warn)
     if outputs and scope.is_large(context):
         _ = engine.version
-    start_module_imports()
     if not final.has_state:
         engine.create()
     if tainted := taints.find_tainted_urns(context, state):

@@ -9,8 +9,6 @@ The deployment does not use `pulumi up --plan`, which is experimental and fails 
 the preview.
 """
 
-import importlib
-import threading
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import partial
@@ -218,16 +216,3 @@ def make_deletion_program(context: RunContext, kept: Declarations | None = None)
     from pic.engine.drive import inline  # noqa: PLC0415 - as above
 
     return inline.make_deletion_program(context, kept)
-
-
-def start_module_imports() -> None:
-    """Start to import the modules that a pass of the engine needs, while pic reads the backend."""
-    # One thread imports both: two threads could deadlock in modules that import each other.
-    threading.Thread(
-        target=_import_modules, args=("pic.engine.drive.inline", "pic.engine.drive.operation")
-    ).start()
-
-
-def _import_modules(*names: str) -> None:
-    for name in names:
-        importlib.import_module(name)

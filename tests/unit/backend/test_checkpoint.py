@@ -28,18 +28,6 @@ def test_a_plain_state_takes_no_cli(tmp_path: Path) -> None:
     assert engine.read_outputs() == engine.read_state().outputs == {"digest": "file"}
 
 
-def test_outputs_beyond_the_head_of_the_file_are_read_too(tmp_path: Path) -> None:
-    engine = engine_with(tmp_path, {"prod.json": PLAIN.replace("file", "long" * 20_000)})
-
-    assert engine.read_outputs() == {"digest": "long" * 20_000}
-
-
-def test_the_outputs_of_many_hosts_are_read_without_the_resources() -> None:
-    content = PLAIN.replace("file", "x" * 3_000_000).replace("}]", "}, not decoded]")
-
-    assert checkpoint.parse_outputs(content.encode()) == {"digest": "x" * 3_000_000}
-
-
 @pytest.mark.parametrize(
     "files",
     [
@@ -48,6 +36,7 @@ def test_the_outputs_of_many_hosts_are_read_without_the_resources() -> None:
         {"prod.json": PLAIN, "prod.json.gz": ""},
         {"prod.json": PLAIN.replace("3", "5")},
         {"prod.json": PLAIN[:-3]},
+        {"prod.json": PLAIN.replace("}]", "}, no JSON]")},
         {"prod.json": '{"version": 3, "checkpoint": {}}'},
     ],
 )
