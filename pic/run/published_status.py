@@ -110,9 +110,7 @@ def build_report(
         just_written: The hosts for which an operator has had no time to answer.
     """
     plan = context.plan if by_plan else Plan()
-    # The ports that are not planned because their Service asks for protection or is turned off.
-    closed = context.log.desired.closed_ports if by_plan else frozenset()
-    request = StatusRequest(context.snapshot, plan, context.memory, objects, closed)
+    request = StatusRequest(context.snapshot, plan, context.memory, objects)
     rows = targets.load_host_target(context.settings).list_status_rows(request)
     return build_checked_report(context, rows, by_plan=by_plan, just_written=just_written)
 

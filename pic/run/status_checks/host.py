@@ -32,6 +32,8 @@ class HostUnderCheck:
         rule_conflict: Why the rules of its sources would together refuse everyone, if they would.
         is_abandoned: Whether no source asks for the host, and pic expects none to arrive.
         is_closing: Whether the plan is the first to block the host in place of deleting it.
+        is_unwanted_port: Whether it is a port that the plan lacks, because its Service asks for
+            protection or is switched off.
     """
 
     live: LiveResource
@@ -46,6 +48,7 @@ class HostUnderCheck:
     rule_conflict: Stop | None = None
     is_abandoned: bool = False
     is_closing: bool = False
+    is_unwanted_port: bool = False
 
     @property
     def requested(self) -> ExpectedAccess:
@@ -127,6 +130,7 @@ def list_hosts_to_check(
         if planned and _has_planned_users(live, planned):
             differing = [path for path in differing if not path.startswith(_USERS)]
         requested = desired.requested_access.get(live.key)
+        is_closed_by_service = (live.namespace, live.host) in desired.closed_ports
         yield HostUnderCheck(
             live=live,
             entry=entry,
@@ -140,6 +144,7 @@ def list_hosts_to_check(
             rule_conflict=requested.rule_conflict if requested else None,
             is_abandoned=live.host not in asked_for and not memory.is_awaited(live.host),
             is_closing=live.host in closed and not entry.closed,
+            is_unwanted_port=live.is_observed and is_closed_by_service and planned is None,
         )
 
 

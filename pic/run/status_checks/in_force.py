@@ -43,6 +43,7 @@ class ExpectedAccess:
         is_deployed: Whether it comes from a deployment, and not from annotations.
         reduced: The policy without the further ways in that the obstacles are about; None if they
             may be about more. A host that meets it has no gap.
+        requires_removal: Whether it is a port that has to go, since a port has no login or block.
     """
 
     policy: AccessPolicy = OPEN
@@ -51,6 +52,7 @@ class ExpectedAccess:
     outdated: Collection[str] = ()
     is_deployed: bool = False
     reduced: AccessPolicy | None = None
+    requires_removal: bool = False
 
     @property
     def needs_login(self) -> bool:
@@ -66,6 +68,10 @@ class ExpectedAccess:
 
 def find_gaps(expected: ExpectedAccess, live: LiveResource) -> Iterator[HostProblem]:
     """Yield why a host admits more visitors than expected, or why pic cannot rule that out."""
+    if expected.requires_removal:
+        # Unlike a host, a port has this gap even while it is disabled.
+        yield make_not_in_force("it is still open, although its Service asks to close it")
+        return
     actual = live.policy
     if expected.reduced and lacks_only_ways_in(expected, actual):
         expected = replace(expected, policy=expected.reduced, obstacles=())

@@ -15,6 +15,7 @@ from pic.run.run_context import RunContext
 from pic.run.status_checks import age, kept, outages, protection, uncontrolled
 from pic.run.status_checks.backends import Backends
 from pic.run.status_checks.host import HostUnderCheck, list_hosts_to_check
+from pic.run.status_checks.in_force import ExpectedAccess, find_gaps
 from pic.run.status_checks.written import WrittenAccessReader
 
 if TYPE_CHECKING:
@@ -70,9 +71,12 @@ def _with_missing_protections(
 
     `pic status`, `pic explain`, `--check-protection` and the watcher's alarms only read the risks.
     """
-    # The target itself reports the risk of a port, and of a host that it could not list.
+    # The target itself reports the risk of a host that it could not list.
     if row.risks:
         return row
+    if host.is_unwanted_port:
+        gaps = find_gaps(ExpectedAccess(requires_removal=True), host.live)
+        return row.with_problems(*(gap.with_remedy(Deploy()) for gap in gaps))
     if row.host not in just_written and _lacks_confirmation(row, host):
         unverified = (replace(problem, risk=Risk.UNVERIFIED) for problem in row.problems)
         row = replace(row, problems=tuple(unverified))

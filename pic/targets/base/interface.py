@@ -99,14 +99,12 @@ class StatusRequest:
     Attributes:
         plan: What the hosts are measured against; an empty one asks nothing of them.
         objects: The PangolinResources as the cluster lists them, with their status.
-        closed_ports: As in `Desired`. The plan lacks them, since a port has no block.
     """
 
     snapshot: Snapshot
     plan: Plan
     memory: Memory
     objects: Sequence[Raw] = ()
-    closed_ports: frozenset[tuple[str, str]] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,14 +6,7 @@ from dataclasses import replace
 from pic.cluster.status import StatusRow
 from pic.core.remedies import Deploy
 from pic.model.plan import LiveResource
-from pic.model.problems import (
-    HostProblem,
-    Link,
-    ReadyState,
-    make_not_in_force,
-    make_remark,
-    make_unverified,
-)
+from pic.model.problems import HostProblem, Link, ReadyState, make_remark, make_unverified
 from pic.model.published import PublicResource, Published
 from pic.model.spec import Spec
 from pic.planning.ownership.inventory import Inventory
@@ -52,13 +45,7 @@ def list_rows(request: StatusRequest) -> Iterator[StatusRow]:
             yield row.with_problems(make_unverified(message))
         elif live.pangolin_id:
             planned = specs.get(live.key, Spec(enabled=False))
-            row = _build_row(live, listed[live.pangolin_id], published, planned)
-            if (live.namespace, live.host) in request.closed_ports and live.key not in specs:
-                problem = make_not_in_force(
-                    "it is still open, although its Service asks to close it"
-                )
-                row = row.with_problems(problem.with_remedy(Deploy()))
-            yield row
+            yield _build_row(live, listed[live.pangolin_id], published, planned)
 
 
 def _build_row(
