@@ -2,11 +2,20 @@
 
 Each access annotation is judged alone. If it is valid or absent, what it takes away is gone,
 whatever else is wrong with the host. If it is unclear, or its source is deleted or unread, its part
-stays as it is. No other code changes the access of a host that is declared in its live form, except
-to block it.
+stays as it is.
 
 The result never admits anyone new, and never lacks a login that the host had. It leaves alone the
 parts from Pangolin's dashboard for which there is no annotation.
+
+Other code changes the access of such a host too. `merge` adds what valid sources ask for, so that
+it can be approved, and drops the members that the dashboard has added. Several passes of the guard
+set or lift a block, and these of its modules change more:
+
+- `holds` takes out what is not approved, and the credentials of an interrupted move.
+- `dashboard_rules` keeps or gives up the rules that the dashboard has made stricter.
+- `register_capacity` adds a requested login to a host that the register has no more room for.
+- `protectors` undoes the narrowing of a list that would need more room in a full register.
+- `widened_hosts` drops a login or a block that the CRD has no field for.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -87,6 +96,8 @@ class Narrower:
         protectors: Sequence[Ingress],
     ) -> Narrowed:
         """Return a host without the visitors whom its sources refuse.
+
+        The guard may still change the result, as the module's docstring says.
 
         Args:
             resource: The host as it would be declared.
