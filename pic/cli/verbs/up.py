@@ -87,9 +87,8 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Deploy, and write the file of `--report` however that ends."""
-    doubted = (
-        watched_run.read_start_line(sys.stdin) if environment.get(watched_run.VARIABLE) else ()
-    )
+    is_watched = bool(environment.get(watched_run.VARIABLE))
+    doubted = watched_run.read_start_line(sys.stdin) if is_watched else ()
     if doubted is None:
         return 0
     mode = ReadMode.COMPARE if options.full else ReadMode.PLAN

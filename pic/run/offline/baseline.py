@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from pic.model.host_status import NO_STATUS, PlanState
 from pic.model.notices import Ending, Reason, format_approval_digests
 from pic.model.plan import LiveRecord, Plan, Resource
 from pic.model.register import Register, RegisterStatus
@@ -44,9 +45,16 @@ class Baseline:
 
     @property
     def refused(self) -> set[str]:
-        """The hosts that a source asks for, and that get no resource."""
-        exposed = {resource.host for resource in self.plan.resources}
-        return _select_hosts_by_ending(self.plan, Ending.REFUSED) - exposed
+        """The names that are refused to a source, and that their status leaves out of Pangolin.
+
+        The status in Pi-hole does not count: a DNS name is among them even if another source has
+        its record.
+        """
+        return {
+            host
+            for host in _select_hosts_by_ending(self.plan, Ending.REFUSED)
+            if self.plan.statuses.get(host, NO_STATUS).exposure in (PlanState.REFUSED, None)
+        }
 
     def find_possibly_live_hosts(self) -> list[Resource]:
         """Return the hosts that an unset `pic:foreignProtection` refuses only if they are new.
@@ -76,6 +84,7 @@ class Baseline:
 
         A stack may have kept such a host from an earlier commit, and would then remove it.
         """
+        # A status does not say whether a source asks: a host whose removal is held has one too.
         asked = _select_hosts_by_ending(branch, Ending.REFUSED, Ending.HELD, Ending.EXPOSED)
         return tuple(sorted(self.refused - asked))
 

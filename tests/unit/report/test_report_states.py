@@ -6,9 +6,27 @@ import pytest
 
 from dev.harness.workspace import ROOT
 
-REPORTS = ("report", "cli", "watch/status")
+REPORTS = ("report", "cli", "watch/status", "run")
 INPUTS = {"kept", "refused_hosts", "refused_records", "desired"}
 MAKERS = {"HostStatus", "HostView", "HostOutcome", "decide_statuses"}
+# What these modules of `run` read for other ends than the state of a host.
+OTHER_USES = {
+    # The fingerprint leaves the flag out.
+    "run/fingerprint.py": {"resource.kept"},
+    # They need what the sources ask for, to compare it with what is planned or live.
+    "run/importing.py": {"context.log.desired"},
+    "run/run_context.py": {"self.log.desired"},
+    "run/status_checks/host.py": {"context.log.desired", "desired.refused_hosts"},
+    "run/status_checks/uncontrolled.py": {
+        "context.log.desired",
+        "context.log.desired.refused_hosts",
+    },
+    "run/status_checks/written.py": {"context.log.desired"},
+    # They ask whether the plan repeats the live form, which the state HELD leaves open.
+    "run/status_checks/kept.py": {"planned.kept"},
+    "run/status_checks/records.py": {"record.kept"},
+    "run/status_checks/rows.py": {"host.planned.kept"},
+}
 
 
 def get_last_name(node):
@@ -51,6 +69,6 @@ def test_no_report_derives_a_state(folder):
     paths = sorted((ROOT / "pic" / folder).rglob("*.py"))
 
     assert paths
-    assert [
-        (path.name, code) for path in paths for code in find_derivations(path.read_text())
-    ] == []
+    for path in paths:
+        name = path.relative_to(ROOT / "pic").as_posix()
+        assert set(find_derivations(path.read_text())) == OTHER_USES.get(name, set()), name

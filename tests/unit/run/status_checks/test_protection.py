@@ -174,6 +174,17 @@ def test_an_open_port_lacks_a_login_that_is_written_in_the_wrong_place(stack):
     assert stack.row("tcp:15432")[1]["state"] == "error"
 
 
+@pytest.mark.parametrize("closing", [SSO, {"enabled": "false"}])
+def test_a_port_is_in_error_once_its_service_asks_to_close_it(stack, closing):
+    ports = {"tcp-ports": "15432:5432"}
+    stack.do(Ports("red", ports), Up(), Ports("red", ports | closing))
+
+    code, row = stack.row("tcp:15432")
+
+    assert (code, row["state"]) == (6, "error")
+    assert [problem["link"] for problem in row["problems"]] == ["protection"]
+
+
 def test_runs_warn_of_a_rule_that_skips_the_login(stack):
     stack.do(*live(SSO), Edit("a", "rule", "allow path /*"))
 
