@@ -58,7 +58,7 @@ def confirm_rule_conflicts(desired: Desired, hosts: Collection[str]) -> Desired:
     for resource in desired.resources:
         requested = desired.requested_access.get(resource.key)
         if resource.host in hosts and requested and (conflict := requested.rule_conflict):
-            fact = replace(conflict, message=word_as_deployed(conflict.message))
+            fact = replace(conflict, message=conflict.once_blocked or conflict.message)
             confirmed[resource.key] = requested._replace(rule_conflict=fact)
     if not confirmed:
         return desired

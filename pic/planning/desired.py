@@ -57,7 +57,7 @@ class RequestedAccess(NamedTuple):
     """
 
     policy: AccessPolicy
-    rule_conflict: Stop | None = None
+    rule_conflict: Problem | None = None
     is_complete: bool = True
     no_sso: bool = False
 

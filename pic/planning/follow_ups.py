@@ -40,12 +40,11 @@ def find_follow_ups(
     for host, digest in offers.items():
         held = [change for change in trial.held if change.host == host]
         if needed := [change for change in held if digest in change.together_with]:
-            reasons = tuple(change.reason for change in needed)
-            found[digest] = FollowUp(reasons, digests=tuple(change.digest for change in needed))
+            found[digest] = FollowUp(tuple(needed), tuple(change.digest for change in needed))
         elif raised := [
             change for change in held if (host, change.verdict, change.new) not in shown
         ]:
-            found[digest] = FollowUp(tuple(change.reason for change in raised))
+            found[digest] = FollowUp(tuple(raised))
     return found
 
 

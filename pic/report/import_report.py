@@ -152,7 +152,8 @@ def format_headline(found: Import) -> str:
         parts.append(f"{partly} with parts not read")
     parts += [f"{part} not read" for part in found.unread]
     count = len(found.resources)
-    return f"{count} resource{'' if count == 1 else 's'}: {', '.join(parts)}".removesuffix(": ")
+    total = f"{count} resource{'' if count == 1 else 's'}"
+    return f"{total}: {', '.join(parts)}" if parts else total
 
 
 def _format_head(found: Import) -> list[str]:

@@ -52,9 +52,14 @@ class Permission:
     optional: bool = False
 
     def __str__(self) -> str:
+        return f"{self.verb} {self.objects}"
+
+    @property
+    def objects(self) -> str:
+        """The objects that it is about, such as `services in prod`."""
         full = f"{self.resource}.{self.group}" if self.group else self.resource
         where = f" in {self.namespace}" if self.namespace else ""
-        return f"{self.verb} {full}{where}"
+        return f"{full}{where}"
 
 
 def list_read_permissions(settings: Settings) -> Iterator[Permission]:

@@ -153,7 +153,7 @@ def parse_write_time(content: bytes) -> datetime | None:
 def describe_listings(settings: Settings) -> list[str]:
     """Return the listings of a run with these settings, such as `services in prod`."""
     return sorted(
-        str(permission).removeprefix("list ")
+        permission.objects
         for permission in permissions.list_read_permissions(settings)
         if permission.verb == "list" and not permission.optional
     )

@@ -22,10 +22,7 @@ from pic.engine.declare import plan_messages
 from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outcome, describe_counts
 from pic.model.notices import Held, Level, Notice, Reason, format_approval_digests
 from pic.model.plan import LiveResource, Plan, make_record_id
-from pic.planning.block_claims import (
-    confirm_blocks,
-    word_as_deployed,
-)
+from pic.planning.block_claims import confirm_blocks
 from pic.planning.changes import Changes
 from pic.planning.classification import classify_changes, find_newly_public_hosts
 from pic.planning.decision_log import FullDecisionLog
@@ -49,6 +46,7 @@ class Output:
         was_shown: Whether the user has seen the plan above a question.
         log_only: Whether the log is the only output, as in a pod.
         for_watcher: The lines that a run leaves to its watcher, which logs those that are new.
+        planned_notices: The notices as the engine got them, before the run deployed any block.
     """
 
     options: argparse.Namespace
@@ -56,6 +54,7 @@ class Output:
     was_shown: bool = False
     log_only: bool = False
     for_watcher: list[LogLine] = field(default_factory=list)
+    planned_notices: Sequence[Notice] = ()
 
     @property
     def is_watched(self) -> bool:
@@ -358,10 +357,11 @@ def _log_outcome(
     _show_notices(output, context, list(dict.fromkeys(notices)))
     # The program passes the notices to the engine as warnings, so they come back here.
     known = {text_report.format_notice_text(notice) for notice in notices}
+    known.update(map(text_report.format_notice_text, drop_doubts(output.planned_notices)))
     known.update(text for _, text in plan_messages.build_messages(context, None, None))
     known = set(map(runner_commands.escape_for_pulumi, known))
     for warning in outcome.warnings:
-        if known.isdisjoint((warning, word_as_deployed(warning))):
+        if warning not in known:
             logs.log(logs.WARN, warning)
     if output.log_only or output.options.log_format or logs.is_enabled(logs.DEBUG):
         ingresses = context.snapshot.ingresses

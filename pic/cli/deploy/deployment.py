@@ -57,11 +57,12 @@ def deploy(
 
     # With a target partly unread the other hosts are done, but the run is no success.
     result = replace(result, unread_targets={**context.partly_unread, **result.unread_targets})
+    planned_notices = context.plan.notices
     context, result = conclusion.confirm_written_blocks(context, result)
     record.context = context
     record.result = result
     output = conclusion.Output(
-        options, environment, dialogue.has_shown, options.log_only, record.for_watcher
+        options, environment, dialogue.has_shown, options.log_only, record.for_watcher, planned_notices=planned_notices
     )
     _report_deployment(output, final, context, result)
     if options.wait:

@@ -164,7 +164,7 @@ def _select_host_history(known: HostHistory, host: str) -> HostHistory:
     """
     name = host.lower().rstrip(".")
     found = past.select_host_history(known, name)
-    if found.happenings or past.describe_uncreated_host(name) in known.remarks:
+    if found.happenings or name in known.never_created:
         return found
     shown = make_visible(host[:LONGEST_SHOWN])
     near = get_close_matches(host[:LONGEST_SHOWN], sorted(known.hosts), n=MOST_NEAR)

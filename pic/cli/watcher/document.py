@@ -24,6 +24,7 @@ from pic.report.plans.offers import Offer
 # It changes only if a reader of an earlier release would misread the document.
 VERSION = 1
 _LARGEST_JSON = 256 * 2**20
+_NOT_STORED = ("repeats", "member_lists", "once_blocked", "possible_reason", "possible_message")
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,7 +86,7 @@ def dump(status: Status, largest: int = mailbox.LARGEST) -> bytes:
 
 def _select_stored_fields(fields: list[tuple[str, object]]) -> Json:
     """Return the fields of a dataclass that a reader needs."""
-    return {name: value for name, value in fields if name not in ("repeats", "member_lists")}
+    return {name: value for name, value in fields if name not in _NOT_STORED}
 
 
 def load(content: bytes) -> Status:

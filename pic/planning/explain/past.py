@@ -104,6 +104,7 @@ class HostHistory:
         remarks: What it cannot tell, and why.
         older: How many older deployments the backend has, which were not read.
         failed: How many of the runs that it knows have failed.
+        never_created: The hosts that were requested, but that no deployment created.
     """
 
     happenings: tuple[Happening, ...] = ()
@@ -112,6 +113,7 @@ class HostHistory:
     remarks: tuple[str, ...] = ()
     older: int = 0
     failed: int = 0
+    never_created: frozenset[str] = frozenset()
 
     @property
     def hosts(self) -> frozenset[str]:
@@ -179,6 +181,7 @@ def build_history(
             *_check_clock_order(deployments),
         ),
         failed=sum(deployment.has_failed for deployment in deployments),
+        never_created=frozenset(never_created),
     )
 
 

@@ -20,9 +20,7 @@ from pic.model.access_control.widening import (
 from pic.model.notices import Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Record, Resource
 from pic.model.register import HostEntry
-from pic.planning.block_claims import (
-    TO_BE_BLOCKED,
-)
+from pic.planning import block_texts
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject, RecordSubject
 from pic.planning.hosts import effective_access, private
@@ -146,11 +144,12 @@ class PlanBuilder:
                 self.set_host(
                     host.id, _make_block_without_credentials(resource, host, sorted(credentials))
                 )
-                message = (
-                    f"{host.id} {TO_BE_BLOCKED}, because its move to namespace {host.owners[0]}"
-                    " was interrupted. pic finishes the move once the host has no other problem"
+                cause = (
+                    f"its move to namespace {host.owners[0]} was interrupted."
+                    " pic finishes the move once the host has no other problem"
                 )
-                notices.put(Notice(Reason.HOST_FAILED, host.about, message, host.id))
+                problem = block_texts.make_block_problem(Reason.HOST_FAILED, host.id, cause)
+                notices.put(problem.to_notice(host.about))
 
 
 def _make_block_without_credentials(

@@ -13,11 +13,9 @@ from dataclasses import replace
 from pic.model.access_control.coverage import Coverage, is_open, measure_coverage
 from pic.model.access_control.policy import OPEN, UNSEEN_LOGIN, AccessPolicy, Part
 from pic.model.ingress import Ingress
-from pic.model.notices import NO_STOP, Notice, Reason
+from pic.model.notices import NO_STOP, Notice, Problem, Reason
 from pic.model.plan import Resource
-from pic.planning.block_claims import (
-    PLANS_TO_BLOCK,
-)
+from pic.planning import block_texts
 from pic.planning.desired import Desired, ProtectionRequest
 from pic.planning.guard.holds import Hold, PlanBuilder
 from pic.planning.guard.protectors import Protectors
@@ -219,9 +217,7 @@ class TemporaryBlocks:
 
     def _warn_of_missing_protection(self, host: HostSubject, request: ProtectionRequest) -> None:
         """Tell the source of a host about the block, or that the CRD has none."""
-        message = f"{PLANS_TO_BLOCK} {host.id} for now, because {request.cause}"
-        if host.current is None:
-            message = f"{host.id} is not exposed, because {request.cause}"
+        reason = Reason.PROTECTION_MISSING
         if host.id not in self._builder.withheld:
             if (
                 self._desired.obstacles.get(host.id, NO_STOP).reason
@@ -229,7 +225,14 @@ class TemporaryBlocks:
             ):
                 return  # Planning has said that the host would be open.
             message = f"the CRD has no blockAccess, so {host.id} is PUBLIC although {request.cause}"
-        self._notices.put(Notice(Reason.PROTECTION_MISSING, request.source, message, host.id))
+            problem = Problem(reason, message, host.id)
+        elif host.current is None:
+            problem = Problem(reason, f"{host.id} is not exposed, because {request.cause}", host.id)
+        else:
+            problem = block_texts.make_block_problem(
+                reason, host.id, request.cause, block_texts.describe_temporary_block
+            )
+        self._notices.put(problem.to_notice(request.source))
 
 
 def _find_subject(hosts: HostSubjects, name: str) -> HostSubject | None:

@@ -167,10 +167,26 @@ class Claims:
 
 @dataclass(frozen=True, slots=True)
 class ConflictAdvice:
-    """Advice to a namespace that loses a host: a sentence without full stop, and its remedy."""
+    """Advice to a namespace that loses a host: a sentence without full stop, and its remedy.
+
+    Advice that quotes a hold has that hold's other wordings too (see `Held`).
+    """
 
     text: str
     remedy: Remedy | None = None
+    once_blocked: str | None = None
+    possible_text: str | None = None
+
+    def extend_problem(self, problem: Problem) -> Problem:
+        """Return a problem whose message ends with this advice, in each wording."""
+        message = problem.message
+        return replace(
+            problem,
+            message=f"{message}. {self.text}",
+            remedy=self.remedy,
+            once_blocked=f"{message}. {self.once_blocked}" if self.once_blocked else None,
+            possible_message=f"{message}. {self.possible_text}" if self.possible_text else None,
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -263,11 +279,7 @@ class ClaimedHost(HostOrPort):
         for claim in losers:
             problem = Problem(Reason.HOST_CONFLICT, message, self.host)
             if namespace_advice := advice.get(claim.ingress.home):
-                problem = replace(
-                    problem,
-                    message=f"{message}. {namespace_advice.text}",
-                    remedy=namespace_advice.remedy,
-                )
+                problem = namespace_advice.extend_problem(problem)
             refused[id(claim)] = RefusedClaim(claim.ingress, self.host, problem)
         claims = tuple(claim for claim in self.claims if id(claim) not in refused)
         return replace(self, claims=claims, refused=(*self.refused, *refused.values()))

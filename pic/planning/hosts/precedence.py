@@ -60,13 +60,27 @@ class MoveOffer:
     def advice(self) -> ConflictAdvice:
         """The sentences that name the holds that the move would raise, and how to approve it."""
         remedy = Approve(",".join((self.digest, *self.follow_up.digests)))
+        held = self.follow_up.changes
+        if not held:
+            return ConflictAdvice(self._describe_move(remedy, ()), remedy)
+        reasons = [change.reason for change in held]
+        once_blocked = [change.with_deployed_block().reason for change in held]
+        possible_reasons = [change.possible_reason or change.reason for change in held]
+        return ConflictAdvice(
+            self._describe_move(remedy, reasons),
+            remedy,
+            once_blocked=self._describe_move(remedy, once_blocked),
+            possible_text=self._describe_move(remedy, possible_reasons),
+        )
+
+    def _describe_move(self, remedy: Approve, hold_reasons: Sequence[str]) -> str:
         with_it = " and approve that too" if self.follow_up.digests else ""
         text = f"To move it {self.change}{with_it}, the platform team can {wording.advise(remedy)}"
-        if reasons := ". Besides, ".join(self.follow_up.reasons):
+        if reasons := ". Besides, ".join(hold_reasons):
             text = f"A move would need a further approval: {reasons}. {text}"
         if self.replaces:
             text += ". That deletes its resource, with all that was added in Pangolin's dashboard"
-        return ConflictAdvice(text, remedy)
+        return text
 
 
 def _make_move_offer(

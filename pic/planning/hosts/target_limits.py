@@ -65,7 +65,7 @@ def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan
         if resource.policy.has_login and resource.policy.widest_level is AccessLevel.PUBLIC:
             hosts_with_skipped_login.add(resource.host)
     held = (
-        replace(change, meanwhile="stays as it is, and a rule skips its login")
+        change.with_outcome("stays as it is, and a rule skips its login")
         if change.host in hosts_with_skipped_login and change.verdict is Verdict.WEAKENED
         else change
         for change in plan.held

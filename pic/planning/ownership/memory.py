@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
+from pic.model.notices import Held
 from pic.model import names
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import OPEN
@@ -54,11 +55,11 @@ class FollowUp:
     When a namespace asks for the host of another, pic's notice offers a digest for that move.
 
     Attributes:
-        reasons: The reason of each change that would be held.
+        changes: The changes that would be held.
         digests: The digests to approve together with the move; empty if it can be deployed alone.
     """
 
-    reasons: tuple[str, ...] = ()
+    changes: tuple[Held, ...] = ()
     digests: tuple[str, ...] = ()
 
 

@@ -158,6 +158,11 @@ def quote(text: str) -> str:
     return _QUOTED.sub(r"\\\g<0>", text)
 
 
+def is_written_as_regex(path: str | None, match: str | None) -> bool:
+    """Say whether a backend has its source's own regular expression, and not one for a Prefix."""
+    return path is not None and match == MatchType.REGEX and not _OF_PREFIX.fullmatch(path)
+
+
 def format_as_written(path: str | None, match: str | None) -> str:
     """Return the path of a backend as an Ingress writes it, with its type unless it is a Prefix."""
     if path is None:

@@ -232,7 +232,7 @@ def _list_concerns(explained: Explanation, errors: Sequence[LinkResult]) -> Iter
         [block] = notice_blocks.build_held_blocks([held])
         text = " ".join(block.details)
         # The reason of such a change says who would get in, which the label would only repeat.
-        if block.label != notice_blocks.WOULD[Verdict.WEAKENED]:
+        if not notice_blocks.only_admits_more(held):
             text = f"This {'DNS record' if '/' in held.host else 'host'} {block.label}. {text}"
         digest = "" if held.digest in explained.unoffered else held.approval
         yield Concern(_clip_text(text, LONGEST_SENTENCE), digest)

@@ -12,7 +12,7 @@ from pic.model.ingress import Owner, parse_service_addresses
 from pic.model.pass_through import OPTIONS
 from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
 from pic.planning.changes import Update
-from pic.planning.sources.paths import format_as_written
+from pic.planning.sources.paths import format_as_written, is_written_as_regex
 from pic.planning.spec_comparison import align_backends
 from pic.report.layout import groups
 from pic.report.plans import tables
@@ -89,7 +89,7 @@ def _format_route(backend: Backend, host: Resource) -> str:
     if backend.rewrite or backend.rewrite_type:
         new = backend.rewrite or "/"
         # For a Prefix, pic itself has added the group that keeps the rest of the path.
-        if not format_path(backend).endswith("(regex)"):
+        if not is_written_as_regex(backend.path, backend.match):
             new = new.removesuffix("$1") or "/"
         line += f", rewritten to {new}"
     if (check := backend.health) and check.enabled:

@@ -13,7 +13,7 @@ from pic.model.read_failures import ReadFailure
 from pic.report.layout import groups
 from pic.report.layout.blocks import format_sentence
 from pic.report.plans import accounts, possible_holds
-from pic.report.plans.notice_blocks import OPENS, describe_effect
+from pic.report.plans.notice_blocks import OPENS, would_open_host
 from pic.report.plans.review import Review
 
 _RECORDS_UNREAD = "the DNS records were not compared"
@@ -136,7 +136,7 @@ def _format_risk_counts(review: Review) -> Iterator[str]:
     yield _format_count(
         len(weakened) - losing, "host lets more visitors in", "hosts let more visitors in"
     )
-    waiting = {held.host for held in review.changes.held if describe_effect(held) == OPENS}
+    waiting = {held.host for held in review.changes.held if would_open_host(held) and not held.only_drops_paths}
     opens = f"{OPENS}, {possible_holds.UNAPPROVED}" if review.hold_doubt else f"{OPENS} if approved"
     yield _format_count(len(waiting), f"host {opens}", f"hosts {opens}")
 

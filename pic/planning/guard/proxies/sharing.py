@@ -20,6 +20,7 @@ from pic.planning.block_claims import (
     TO_BE_BLOCKED,
     TO_BE_KEPT_BLOCKED,
 )
+from pic.planning import block_texts
 from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.holds import PlanBuilder
@@ -584,15 +585,15 @@ class SharedHostGuard:
         about = self._choose_notice_object(resource)
         if bypassed := virtual_host.find_bypassed_lists(policy):
             self._notices.put(
-                exposure.make_bypassed_list_notice(virtual_host, bypassed, about, TO_BE_BLOCKED)
+                exposure.make_list_block_notice(virtual_host, bypassed, about)
             )
             builder.resources[host] = exposure.with_block(resource)
         elif unapproved.blocks:
             self._withhold_host(builder, resource)
             if not is_reported:
                 why = exposure.describe_unknown_filters(virtual_host, unapproved.on_new_routes)
-                message = f"{host} {TO_BE_BLOCKED}. {why}"
-                self._notices.put(Notice(Reason.UNKNOWN_FILTER, about, message, host))
+                problem = block_texts.make_block_problem(Reason.UNKNOWN_FILTER, host, why, block_texts.describe_filter_block)
+                self._notices.put(problem.to_notice(about))
 
     def _withhold_host(self, builder: PlanBuilder, resource: Resource) -> None:
         """Block a host in Pangolin, while the register keeps the access that it would have had.

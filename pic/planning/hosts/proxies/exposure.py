@@ -12,9 +12,7 @@ from pic.model.access_control.policy import AccessPolicy
 from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.model.plan import LiveResource, Resource
 from pic.model.proxies import CERTIFICATE, ELSEWHERE, FilterKind
-from pic.planning.block_claims import (
-    TO_BE_BLOCKED,
-)
+from pic.planning import block_texts
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.claims import MergedHost
 from pic.planning.hosts.proxies import assignment, filters
@@ -62,14 +60,15 @@ class ProxyExposure:
             # Block only a resource that pic has made, and not one that it may take over
             # (`offered`). `schema.protection` says whether the target can block a host.
             if live and not live.offered and self._snapshot.schema.protection:
-                warning = make_bypassed_list_notice(
-                    virtual_host, bypassed_lists, sources[0], TO_BE_BLOCKED
+                warning = make_list_block_notice(
+                    virtual_host, bypassed_lists, sources[0]
                 )
                 # A hold may make the block needless, so the guard reports it.
                 return replace(merged, resource=with_block(resource), list_block=warning)
-            outcome = claimed.outcome_without_resource
+            cause = _describe_bypassed_list(virtual_host, bypassed_lists)
+            message = f"{virtual_host.host} {claimed.outcome_without_resource}, because {cause}"
             return self._refuse_host(
-                merged, make_bypassed_list_notice(virtual_host, bypassed_lists, sources[0], outcome)
+                merged, Notice(Reason.ALLOW_LIST_BYPASSED, sources[0], message, virtual_host.host)
             )
         # The guard holds a new host with an unknown filter. It does not judge a plan from files
         # alone, so such a plan refuses the host here.
@@ -106,13 +105,15 @@ def with_block(resource: Resource) -> Resource:
     return replace(resource, spec=replace(resource.spec, http=http))
 
 
-def make_bypassed_list_notice(
-    virtual_host: VirtualHost, lists: Sequence[RouteFilter], about: Ref, outcome: str
-) -> Notice:
-    """Return the warning that a host is closed, because strangers would pass an address list.
+def make_list_block_notice(virtual_host: VirtualHost, lists: Sequence[RouteFilter], about: Ref) -> Notice:
+    """Return the warning that a host is blocked, because strangers would pass an address list."""
+    cause = _describe_bypassed_list(virtual_host, lists)
+    problem = block_texts.make_block_problem(Reason.ALLOW_LIST_BYPASSED, virtual_host.host, cause)
+    return problem.to_notice(about)
 
-    `outcome` is a text such as "is not exposed". The message names only the first of `lists`.
-    """
+
+def _describe_bypassed_list(virtual_host: VirtualHost, lists: Sequence[RouteFilter]) -> str:
+    """Return a clause that names the first of `lists`, and why strangers would pass it."""
     why = (
         f"The {virtual_host.proxy.noun} sees only the address of newt, so the list cannot"
         " tell a stranger from a local visitor. Add a login that no allow rule skips, or move the"
@@ -120,12 +121,12 @@ def make_bypassed_list_notice(
     )
     if lists[0].filter.detail == CERTIFICATE:
         why = _NO_CERTIFICATES
-    message = f"{virtual_host.host} {outcome}, because {lists[0]}. {why}"
+    cause = f"{lists[0]}. {why}"
     route = lists[0].route
     # The route names no class or Gateway of this proxy, so explain why it counts.
     if route.source and not assignment.is_own_route(route, virtual_host.proxy):
-        message += ". That route counts because no status shows that another proxy serves it"
-    return Notice(Reason.ALLOW_LIST_BYPASSED, about, message, virtual_host.host)
+        cause += ". That route counts because no status shows that another proxy serves it"
+    return cause
 
 
 def describe_unknown_filters(virtual_host: VirtualHost, unknown: Sequence[RouteFilter]) -> str:
