@@ -319,6 +319,7 @@ class Record:
         owners: The Ingresses that it comes from.
         kept: Its sources cannot be resolved at the moment, so pic declares its live form again.
         proxy: The ingress class or the Gateway whose own address it has; else empty.
+        gateways: The Gateways that `proxy` names.
     """
 
     host: str
@@ -326,6 +327,7 @@ class Record:
     owners: tuple[Owner, ...]
     kept: bool = False
     proxy: str = field(default="", compare=False)
+    gateways: frozenset[Ref] = field(default=frozenset(), compare=False)
 
     @property
     def key(self) -> tuple[str, Family]:

@@ -81,6 +81,7 @@ class Entry:
         host: Empty if it has none, as a private range of addresses.
         access: Who gets in, as `AccessMethods.as_json` says it.
         leads_to: Its backends, and the routes of a proxy behind them.
+        direct_backends: The same without those routes.
         level: Its access level, as `pic status` shows it.
         partly_read: Whether Pangolin has refused to show a part of it. `access` says why.
         reason: Why it has no proposal; empty if the cluster was not read.
@@ -100,6 +101,7 @@ class Entry:
     private: bool
     access: Json
     leads_to: Sequence[str]
+    direct_backends: Sequence[str]
     flaws: Sequence[Flaw]
     outcome: Movability
     level: str = ""
@@ -217,9 +219,7 @@ def _format_table(entries: Sequence[Entry]) -> Iterator[str]:
 
 def _summarise_entry(entry: Entry) -> str:
     """Return the first backends of a resource, and the values that a move stores differently."""
-    backends = [
-        destination for destination in entry.leads_to if not destination.startswith("then ")
-    ]
+    backends = entry.direct_backends
     shown = ", ".join(backends[:_MOST_BACKENDS])
     if len(backends) > _MOST_BACKENDS:
         shown += f", and {len(backends) - _MOST_BACKENDS} more"
@@ -340,6 +340,8 @@ def render_json(found: Import) -> str:
     document = asdict(
         found, dict_factory=lambda pairs: {_to_camel_case(key): value for key, value in pairs}
     )
+    for resource in document["resources"]:
+        del resource["directBackends"]  # leadsTo has them
     return json.dumps({"verdict": format_headline(found), **document}, indent=2)
 
 

@@ -62,7 +62,12 @@ def deploy(
     record.context = context
     record.result = result
     output = conclusion.Output(
-        options, environment, dialogue.has_shown, options.log_only, record.for_watcher, planned_notices=planned_notices
+        options,
+        environment,
+        dialogue.has_shown,
+        options.log_only,
+        record.for_watcher,
+        planned_notices=planned_notices,
     )
     _report_deployment(output, final, context, result)
     if options.wait:

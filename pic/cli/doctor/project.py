@@ -115,8 +115,7 @@ def read_stack(context: DoctorContext) -> tuple[CheckedStack, list[Finding]]:
             yield make_warning("stack", notice.message, "")
         yield from tenants.examine(settings)
         for problem in job_checks.list_schedule_problems(file):
-            message, _, remedy = problem.partition(". ")
-            yield make_warning("schedule", message, _as_remedy(remedy))
+            yield make_warning("schedule", problem.cause, _as_remedy(problem.cure))
 
     findings = run_check("stack", check_stack_file)
     return stack, findings

@@ -2,12 +2,13 @@
 
 from collections.abc import Sequence
 
+from pic.cli.project_files.job_problem import JobProblem
 from pic.core.git_fields import read_git_fields
 from pic.core.repository import Location
 
 
-def describe_ignored_file(location: Location, paths: Sequence[str]) -> str:
-    """Name the first of a project's paths that git ignores; empty if it ignores none.
+def describe_ignored_file(location: Location, paths: Sequence[str]) -> JobProblem | None:
+    """Name the first of a project's paths that git ignores; None if it ignores none.
 
     The files need not exist. A file that is committed already does not count.
     """
@@ -18,8 +19,8 @@ def describe_ignored_file(location: Location, paths: Sequence[str]) -> str:
     for start in range(0, len(fields), 4):
         source, line, rule, path = fields[start : start + 4]
         if not rule.startswith("!"):
-            return (
-                f"git ignores {path.removeprefix('./')}, so the job would lack it. Narrow the rule"
-                f" {rule} in line {line} of {location.format_path(source)}"
+            return JobProblem(
+                f"git ignores {path.removeprefix('./')}, so the job would lack it",
+                f"Narrow the rule {rule} in line {line} of {location.format_path(source)}",
             )
-    return ""
+    return None

@@ -15,6 +15,7 @@ from pic.cli.project_files import (
     scaffold,
     subfolder,
 )
+from pic.cli.project_files.job_problem import JobProblem
 from pic.core import repository, wording
 from pic.core.errors import SettingsError
 from pic.settings import workflows
@@ -58,7 +59,7 @@ def check_full_pipeline(file: StackFile, forge: str) -> None:
         _refuse(_find_ignored_file(file, path))
 
 
-def list_schedule_problems(file: StackFile) -> Iterator[str]:
+def list_schedule_problems(file: StackFile) -> Iterator[JobProblem]:
     """Yield why each written schedule of a stack cannot work, with the cure."""
     location = repository.locate(file.root)
     stack = shorten_stack_name(file.stack)
@@ -74,15 +75,15 @@ def list_schedule_problems(file: StackFile) -> Iterator[str]:
         cure = "Delete it"
         if not paths:
             cure += f", and run {wording.format_stack_command('init')} --ci FORGE --only schedule"
-        yield f"the workflow {path} cannot run from a subfolder of the repository. {cure}"
+        yield JobProblem(f"the workflow {path} cannot run from a subfolder of the repository", cure)
 
 
-def _refuse(problem: str) -> None:
+def _refuse(problem: JobProblem | str | None) -> None:
     if problem:
         raise SettingsError([f"{problem}. pic wrote nothing"])
 
 
-def _find_schedule_problem(file: StackFile, path: str, forge: str) -> str:
+def _find_schedule_problem(file: StackFile, path: str, forge: str) -> JobProblem | None:
     location = repository.locate(file.root)
     workflow = location.top / path
     shown = location.format_path(path)
@@ -90,25 +91,27 @@ def _find_schedule_problem(file: StackFile, path: str, forge: str) -> str:
         text = workflow.read_text(encoding="utf-8", errors="replace")
         project = workflows.find_project(location.top, text, shorten_stack_name(file.stack))
         if project != location.project:
-            return (
-                f"the workflow {shown} runs in {project}, and not in this folder. If the project"
-                f" has moved here, delete that workflow, and let {wording.format_command('init')}"
-                " write it again. Otherwise rename that workflow"
+            return JobProblem(
+                f"the workflow {shown} runs in {project}, and not in this folder",
+                "If the project has moved here, delete that workflow, and let"
+                f" {wording.format_command('init')} write it again. Otherwise rename that workflow",
             )
     job_flags = f"--ci {forge} --only {SCHEDULE}"
     problem = _find_install_problem(file.root, job_flags, is_new=not workflow.is_file())
     return problem or _find_ignored_file(file, shown)
 
 
-def _find_install_problem(root: Path, job_flags: str, *, is_new: bool) -> str:
+def _find_install_problem(root: Path, job_flags: str, *, is_new: bool) -> JobProblem | None:
     if requirements.is_clone(root):
-        return ""
+        return None
     cannot = "the job could not install pic, because"
     source = scaffold.choose_source(for_job=True)
     if not os.path.lexists(root / requirements.FILE):
         if source.line:
-            return ""
-        return f"{cannot} this pic is not a package. Install pic from its git URL or from a wheel"
+            return None
+        return JobProblem(
+            f"{cannot} this pic is not a package", "Install pic from its git URL or from a wheel"
+        )
     line = requirements.find_pic_line(requirements.read_file(root))
     wheel = requirements.find_wheel_path(line)
     if not line:
@@ -120,17 +123,19 @@ def _find_install_problem(root: Path, job_flags: str, *, is_new: bool) -> str:
     elif is_new and requirements.is_private(line) and not requirements.is_private(source.line):
         cause = "names it by a local path or an ssh address"
     else:
-        return ""
-    return f"{cannot} {requirements.FILE} {cause}. {requirements.advise_renewal(root, job_flags)}"
+        return None
+    return JobProblem(
+        f"{cannot} {requirements.FILE} {cause}", requirements.advise_renewal(root, job_flags)
+    )
 
 
-def _find_ignored_file(file: StackFile, workflow: str) -> str:
+def _find_ignored_file(file: StackFile, workflow: str) -> JobProblem | None:
     location = repository.locate(file.root)
     if scaffold.will_exempt_files(file.root):
         # No exemption reaches into a folder that git ignores as a whole.
         above = repository.Location(location.top, location.top)
         if problem := git_files.describe_ignored_file(above, [location.subfolder]):
-            return f"in the repository {location.top}, {problem}"
+            return JobProblem(f"in the repository {location.top}, {problem.cause}", problem.cure)
         return git_files.describe_ignored_file(location, [workflow])
     paths = [workflow, file.display_path, *scaffold.list_job_files(file.root)]
     return git_files.describe_ignored_file(location, paths)

@@ -26,12 +26,14 @@ class ProxyAddresses(NamedTuple):
         where: That status, as a message names it.
         proxy: The name under which the register remembers the proxy.
         trusted: Those of `listed` that the namespace of the source cannot have chosen.
+        gateways: The parents of a route that make up the proxy; empty for an ingress class.
     """
 
     listed: tuple[str, ...]
     where: str
     proxy: str
     trusted: frozenset[str]
+    gateways: frozenset[Ref] = frozenset()
 
 
 class NoAddressError(Exception):
@@ -41,16 +43,19 @@ class NoAddressError(Exception):
 class UnreadStatusError(NoAddressError):
     """A plan from files alone lacks the status that a deployment will find in the cluster."""
 
-    def __init__(self, proxy: str) -> None:
+    def __init__(self, proxy: str, gateways: frozenset[Ref] = frozenset()) -> None:
         super().__init__(f"the files do not have the address of {proxy}")
         self.proxy = proxy
+        self.gateways = gateways
 
     @property
     def placeholder(self) -> ProxyAddresses:
         """A text in place of the address. It names the proxy, so another proxy is a change."""
         # With a colon, the text would count as an IPv6 address.
         address = f"unknown (the address of {self.proxy})".replace(":", " ")
-        return ProxyAddresses((address,), "the status", self.proxy, frozenset({address}))
+        return ProxyAddresses(
+            (address,), "the status", self.proxy, frozenset({address}), self.gateways
+        )
 
 
 class Statuses:
@@ -131,12 +136,15 @@ class Statuses:
         `NoAddressError`.
         """
         if assumed := self._list_assumed_parents(route):
-            raise UnreadStatusError(" and ".join(assumed))
+            raise UnreadStatusError(
+                " and ".join(sorted(parent.title for parent in assumed)), frozenset(assumed)
+            )
         gateways = self._find_gateways(route, host)
         titles = " and ".join(sorted(gateways))
+        parents = frozenset(gateway.source.about for gateway in gateways.values())
         for title, gateway in gateways.items():
             if not gateway.addresses and self._lacks_status(gateway.source):
-                raise UnreadStatusError(titles)
+                raise UnreadStatusError(titles, parents)
             if not gateway.addresses:
                 raise NoAddressError(f"{title} has no address in its status")
         common = frozenset.intersection(
@@ -146,14 +154,16 @@ class Statuses:
             raise NoAddressError(f"{titles} serve {host} at different addresses")
         is_trusted = any(self._belongs_to_platform(gateway, route) for gateway in gateways.values())
         trusted = common if is_trusted else frozenset()
-        return ProxyAddresses(tuple(sorted(common)), f"the status of {titles}", titles, trusted)
+        return ProxyAddresses(
+            tuple(sorted(common)), f"the status of {titles}", titles, trusted, parents
+        )
 
     def _lacks_status(self, source: Ingress) -> bool:
         """Say whether an object has no status only because pic has read no cluster."""
         return not self._snapshot.cluster_id and self._snapshot.is_only_in_files(source)
 
-    def _list_assumed_parents(self, source: Ingress) -> list[str]:
-        """Return the titles of a route's parents, if the cluster may have those that files lack."""
+    def _list_assumed_parents(self, source: Ingress) -> list[Ref]:
+        """Return a route's parents, if the cluster may have those that files lack."""
         files = self._snapshot.files
         if not (source.route and files and files.partial and self._lacks_status(source)):
             return []
@@ -163,7 +173,7 @@ class Statuses:
         missing = {Ref(*key) for key in keys - self._known_parents}
         if not missing or missing & files.absent:
             return []
-        return sorted(Ref(*key).title for key in keys)
+        return sorted(Ref(*key) for key in keys)
 
     def _find_gateways(self, route: Ingress, host: str) -> Mapping[str, Gateway]:
         """Return the Gateways at which the local network reaches a route's host, by their titles.

@@ -292,9 +292,7 @@ class _RecordPlanner:
             message = f"Pi-hole answers {host} with {shadow}, so pic's record has no effect"
             self._notices.add(winner.ingress, Problem(Reason.RECORD_SHADOWED, message, host))
         for address in addresses:
-            record = Record(
-                host, address, owners, kept=held, proxy=winner.get_trusted_proxy(address)
-            )
+            record = winner.with_trusted_proxy(Record(host, address, owners, kept=held))
             if self._may_declare(record, winner.ingress):
                 self._report_doubts(agreeing)
                 yield record

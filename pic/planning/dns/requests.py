@@ -18,7 +18,7 @@ from pic.model import names
 from pic.model.ingress import Ingress, Owner, parse_managed_hosts
 from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise_host
 from pic.model.notices import Problem, Reason
-from pic.model.plan import Family, LiveRecord
+from pic.model.plan import Family, LiveRecord, Record
 from pic.model.servers import parse_host
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import RefusedClaim
@@ -220,12 +220,14 @@ class DnsRequest:
         addresses = tuple(by_family.get(Family.of(address), address) for address in self.addresses)
         return replace(self, addresses=addresses)
 
-    def get_trusted_proxy(self, address: str) -> str:
-        """Return the name of the request's proxy if `address` is surely the proxy's; else "".
+    def with_trusted_proxy(self, record: Record) -> Record:
+        """Return a record that names the request's proxy, if its address is surely the proxy's.
 
         An address is `trusted` if the source's own namespace cannot have chosen it.
         """
-        return self.status.proxy if self.status and address in self.status.trusted else ""
+        if self.status and record.ip in self.status.trusted:
+            return replace(record, proxy=self.status.proxy, gateways=self.status.gateways)
+        return record
 
 
 def list_requested_hosts(snapshot: Snapshot, settings: Settings) -> frozenset[str]:

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from pic.core import wording
 from pic.model import names
-from pic.model.ingress import Ingress, PathType
+from pic.model.ingress import Ingress, IngressPath, PathType
 from pic.model.notices import Reason
 from pic.model.snapshot import Snapshot
 from pic.planning.hosts.gateway import route_options
@@ -42,7 +42,7 @@ class Migration:
         hosts: As written.
         found: Its annotations for any other controller, with the protections first.
         safeguard: Why its hosts do not become public under pic, whatever protects them now.
-        patterns: Its paths that read like a pattern, with their places.
+        patterns: Its paths that read like a pattern.
         doubts: The problems that stand in the way of its hosts.
     """
 
@@ -54,7 +54,7 @@ class Migration:
     hosts: tuple[str, ...]
     found: tuple[ForeignAnnotation, ...]
     safeguard: str
-    patterns: tuple[str, ...]
+    patterns: tuple[IngressPath, ...]
     doubts: tuple[str, ...] = ()
 
     @property
@@ -423,12 +423,12 @@ def _describe_host_problem(written: str, settings: Settings) -> str:
     )
 
 
-def _list_pattern_paths(ingress: Ingress) -> Iterable[str]:
+def _list_pattern_paths(ingress: Ingress) -> Iterable[IngressPath]:
     """Yield the paths of an Ingress that look like a regular expression or another pattern."""
     for path in (path for rule in ingress.rules for path in rule.paths):
         is_free_form = path.kind is PathType.IMPLEMENTATION_SPECIFIC
         if paths.detect_syntax(path.path, free=is_free_form) is PathSyntax.PATTERN:
-            yield paths.describe_path(path)
+            yield path
 
 
 _ORDER = {AnnotationEffect.PROTECTS: 0, AnnotationEffect.LOST: 1, AnnotationEffect.NONE: 2}
@@ -460,7 +460,7 @@ def as_json(all_moves: Moves) -> dict[str, object]:
                     }
                     for found in move.found
                 ],
-                "patterns": list(move.patterns),
+                "patterns": [paths.describe_path(path) for path in move.patterns],
                 **({"problems": list(move.doubts)} if move.doubts else {}),
             }
             for move in all_moves.moves

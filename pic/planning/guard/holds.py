@@ -17,7 +17,7 @@ from pic.model.access_control.widening import (
     find_widenings_to_approve,
     restrict_policy,
 )
-from pic.model.notices import Notice, Reason, Verdict
+from pic.model.notices import Reason, Verdict
 from pic.model.plan import LiveResource, Record, Resource
 from pic.model.register import HostEntry
 from pic.planning import block_texts

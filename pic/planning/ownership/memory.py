@@ -11,13 +11,13 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
-from pic.model.notices import Held
 from pic.model import names
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import OPEN
 from pic.model.access_control.widening import find_widenings
 from pic.model.ingress import Key
 from pic.model.marks import FlagMark
+from pic.model.notices import Held
 from pic.model.plan import LiveResource
 from pic.model.published import Known
 from pic.model.register import (

@@ -13,7 +13,7 @@ from pic.core.remedies import get_offered_digest
 from pic.core.text import make_visible
 from pic.model.access_control.policy import AccessLevel
 from pic.model.host_kinds import OF_OPERATOR, HostKind
-from pic.model.notices import Ending, Level, Notice, SourceAccount, Verdict
+from pic.model.notices import Ending, Level, Notice, SourceAccount
 from pic.model.plan import LiveResource, Resource
 from pic.model.read_failures import ReadFailure, are_hosts_unread
 from pic.model.register import parse_time

@@ -5,11 +5,13 @@ from collections.abc import Iterator, Sequence
 
 from pic.core import wording
 from pic.core.text import make_visible
+from pic.model.ingress import IngressPath
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.planning.explain.moving import Migration, Moves, is_pattern
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign.foreign_annotations import ForeignAnnotation
 from pic.planning.sources.foreign.table import AnnotationEffect
+from pic.planning.sources.paths import describe_path
 from pic.report.layout.markup import format_code
 
 _PLURALS = {INGRESS: "Ingresses", HTTP_ROUTE: "HTTPRoutes", SERVICE: "Services"}
@@ -57,7 +59,7 @@ def _format_text_lines(move: Migration) -> Iterator[str]:
         yield f"  {sign} {found.key}{_format_purpose(found)}"
         yield f"      {_describe_effect(move, found)}"
     for pattern in move.patterns:
-        yield f"  - {pattern} {_format_pattern_advice(pattern)}"
+        yield f"  - {describe_path(pattern)} {_format_pattern_advice(pattern)}"
     for doubt in move.doubts:
         yield f"  ! {doubt}"
     if not (move.found or move.patterns or move.doubts):
@@ -68,9 +70,9 @@ def _format_purpose(found: ForeignAnnotation) -> str:
     return f" ({found.row.purpose})" if found.row.purpose else ""
 
 
-def _format_pattern_advice(pattern: str) -> str:
+def _format_pattern_advice(pattern: IngressPath) -> str:
     # Kong marks a regular expression with /~.
-    mark = ", and leave out /~" if pattern.startswith("path /~") else ""
+    mark = ", and leave out /~" if pattern.path.startswith("/~") else ""
     return (
         "looks like a regular expression, but pic matches it as plain text."
         f' Set {PREFIX}path-regex: "true"{mark}'
@@ -99,7 +101,7 @@ def _format_bullets(move: Migration) -> Iterator[str]:
     for found in move.found:
         yield f"- {format_code(found.key)}{_format_purpose(found)}: {_describe_effect(move, found)}"
     for pattern in move.patterns:
-        yield f"- {format_code(pattern)} {_format_pattern_advice(pattern)}"
+        yield f"- {format_code(describe_path(pattern))} {_format_pattern_advice(pattern)}"
     for doubt in move.doubts:
         yield f"- {format_code(doubt)}"
     if not (move.found or move.patterns or move.doubts):

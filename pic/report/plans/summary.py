@@ -136,7 +136,11 @@ def _format_risk_counts(review: Review) -> Iterator[str]:
     yield _format_count(
         len(weakened) - losing, "host lets more visitors in", "hosts let more visitors in"
     )
-    waiting = {held.host for held in review.changes.held if would_open_host(held) and not held.only_drops_paths}
+    waiting = {
+        held.host
+        for held in review.changes.held
+        if would_open_host(held) and not held.only_drops_paths
+    }
     opens = f"{OPENS}, {possible_holds.UNAPPROVED}" if review.hold_doubt else f"{OPENS} if approved"
     yield _format_count(len(waiting), f"host {opens}", f"hosts {opens}")
 

@@ -150,7 +150,7 @@ def explain_gateway_changes(old: FilesRead, new: FilesRead, plan: Plan) -> dict[
         if before and before == after:
             continue
         for record in plan.records:
-            if about.title in record.proxy.split(" and "):
+            if about in record.gateways:
                 found.setdefault(about, _FOLLOWED.format(record.host))
     return found
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from pic.core.remedies import Deploy
 from pic.model import field_paths, serialise
-from pic.model.notices import Problem, NO_STOP, Notice, Reason, Stop
+from pic.model.notices import NO_STOP, Notice, Problem, Reason, Stop
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
 from pic.run.run_context import RunContext

@@ -13,14 +13,13 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.model.access_control.policy import OPEN, AccessPolicy, Part
-from pic.model.notices import Notice, Reason, Ref, Verdict
+from pic.model.notices import Reason, Ref, Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry, ProxyEntry, hash_source
+from pic.planning import block_texts
 from pic.planning.block_claims import (
-    TO_BE_BLOCKED,
     TO_BE_KEPT_BLOCKED,
 )
-from pic.planning import block_texts
 from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.holds import PlanBuilder
@@ -584,15 +583,15 @@ class SharedHostGuard:
         policy = self._compute_effective_policy(resource)
         about = self._choose_notice_object(resource)
         if bypassed := virtual_host.find_bypassed_lists(policy):
-            self._notices.put(
-                exposure.make_list_block_notice(virtual_host, bypassed, about)
-            )
+            self._notices.put(exposure.make_list_block_notice(virtual_host, bypassed, about))
             builder.resources[host] = exposure.with_block(resource)
         elif unapproved.blocks:
             self._withhold_host(builder, resource)
             if not is_reported:
                 why = exposure.describe_unknown_filters(virtual_host, unapproved.on_new_routes)
-                problem = block_texts.make_block_problem(Reason.UNKNOWN_FILTER, host, why, block_texts.describe_filter_block)
+                problem = block_texts.make_block_problem(
+                    Reason.UNKNOWN_FILTER, host, why, block_texts.describe_filter_block
+                )
                 self._notices.put(problem.to_notice(about))
 
     def _withhold_host(self, builder: PlanBuilder, resource: Resource) -> None:

@@ -60,9 +60,7 @@ class ProxyExposure:
             # Block only a resource that pic has made, and not one that it may take over
             # (`offered`). `schema.protection` says whether the target can block a host.
             if live and not live.offered and self._snapshot.schema.protection:
-                warning = make_list_block_notice(
-                    virtual_host, bypassed_lists, sources[0]
-                )
+                warning = make_list_block_notice(virtual_host, bypassed_lists, sources[0])
                 # A hold may make the block needless, so the guard reports it.
                 return replace(merged, resource=with_block(resource), list_block=warning)
             cause = _describe_bypassed_list(virtual_host, bypassed_lists)
@@ -105,7 +103,9 @@ def with_block(resource: Resource) -> Resource:
     return replace(resource, spec=replace(resource.spec, http=http))
 
 
-def make_list_block_notice(virtual_host: VirtualHost, lists: Sequence[RouteFilter], about: Ref) -> Notice:
+def make_list_block_notice(
+    virtual_host: VirtualHost, lists: Sequence[RouteFilter], about: Ref
+) -> Notice:
     """Return the warning that a host is blocked, because strangers would pass an address list."""
     cause = _describe_bypassed_list(virtual_host, lists)
     problem = block_texts.make_block_problem(Reason.ALLOW_LIST_BYPASSED, virtual_host.host, cause)

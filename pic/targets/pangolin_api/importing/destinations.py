@@ -34,7 +34,8 @@ class Destination:
         site_titles: The name of each of its sites in a manifest, by the site's reference.
         proxy: The ingress controller or Gateway among those Services; None without one.
         routes: The routes of that proxy that name the host.
-        lines: A line for each backend and each route, for a report.
+        backend_lines: A line for each backend, for a report.
+        route_lines: The same for each backend of the routes.
         is_gone: Whether it leads only to Services that do not exist.
     """
 
@@ -44,7 +45,8 @@ class Destination:
     site_titles: Mapping[str, str]
     proxy: Proxy | None
     routes: Sequence[ProxyRoute]
-    lines: Sequence[str]
+    backend_lines: Sequence[str]
+    route_lines: Sequence[str]
     is_gone: bool
 
     def get_endpoint(self, backend: Backend) -> ServiceAndPort | None:
@@ -92,7 +94,7 @@ class Destinations:
             is_from_ingress = row.is_of_pic and cluster_addresses.parse_service_address(backend.ip)
             if endpoint and (is_from_ingress or backend.ip not in outside_addresses):
                 endpoints[backend.ip, backend.port] = endpoint
-        lines = [
+        backend_lines = [
             self._format_report_line(backend, endpoints.get((backend.ip, backend.port)))
             for backend in backends
         ]
@@ -124,9 +126,12 @@ class Destinations:
         behind_proxy = [
             (route, route_backend) for route in routes for route_backend in route.rule.backends
         ]
+        route_lines = []
         for route, route_backend in behind_proxy:
             title = f"{route_backend.kind} {route_backend.namespace}/{route_backend.name}"
-            lines.append(f"then {route.about.title}: {', '.join(route.shown_paths)} → {title}")
+            route_lines.append(
+                f"then {route.about.title}: {', '.join(route.shown_paths)} → {title}"
+            )
         if behind_proxy:
             final_services = [
                 (route_backend.namespace, route_backend.name)
@@ -146,7 +151,8 @@ class Destinations:
             },
             proxy=virtual_host.proxy if virtual_host else None,
             routes=routes,
-            lines=list(dict.fromkeys(lines)),
+            backend_lines=list(dict.fromkeys(backend_lines)),
+            route_lines=list(dict.fromkeys(route_lines)),
             is_gone=bool(final_services)
             and all(key and self._is_service_gone(key) for key in final_services),
         )

@@ -33,7 +33,8 @@ def build_entry(org: Organisation, row: PublicResource, destination: Destination
         # The live policy is passed as pic's own. Otherwise every method would be marked as one that
         # was set outside pic.
         access=AccessMethods(live, live.policy).as_json(),
-        leads_to=destination.lines,
+        leads_to=[*destination.backend_lines, *destination.route_lines],
+        direct_backends=destination.backend_lines,
         flaws=_list_flaws(live.policy, destination),
         outcome=Movability.MANAGED if row.is_of_pic else Movability.STAYS,
         level=live.policy.label,
