@@ -109,6 +109,11 @@ def join_names(names: Iterable[str]) -> str:
     return " and ".join(names)
 
 
+def format_object_title(kind: str, name: str) -> str:
+    """Return the title of a source or a route, such as `Ingress apps/web`."""
+    return f"{kind} {name}"
+
+
 def format_offered_move(old_owners: str, old_access: str, new_owners: str, new_access: str) -> str:
     """Return the move of a host to a namespace that claims it."""
     return f"from {old_owners} ({old_access}) to {new_owners} ({new_access})"
@@ -227,6 +232,8 @@ RULE_FILTERS = "filters"
 LISTENER_FILTERS = "listeners.filters"
 LISTENER_TLS = "listeners.tls"
 FRONTEND_TLS = "spec.tls.frontend"
+# The filter for an unread proxy is named by the title of its class.
+CLASS_TITLE_PREFIXES = ("IngressClass ", "GatewayClass ")
 # Why an address list may not apply.
 SERVED_ELSEWHERE_DOUBT = (
     "It seems to be served at another address or port, but by the same controller"

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from pic.model import names
+from pic.model import formats, names
 from pic.model.proxies import Filter, FilterKind, ProxyRule, Reference
 from pic.model.snapshot import Snapshot
 from pic.planning.hosts.proxies.index import Proxy
@@ -259,7 +259,7 @@ def format_trusted_name(found: Filter) -> str:
     For a Middleware (`apps-auth@kubernetescrd`), a class or another object (`Kind namespace/name`),
     that is its name. For an annotation, it is `prefix/key=value`. No other filter can be trusted.
     """
-    if "@" in found.name or found.name.startswith(("IngressClass ", "GatewayClass ")):
+    if "@" in found.name or found.name.startswith(formats.CLASS_TITLE_PREFIXES):
         return found.name
     if "/" not in found.name:
         return ""
