@@ -62,3 +62,28 @@ def format_comment_row(host: str, verdict: str, old: str, new: str, digest: str)
     """Return the row with which a comment has offered a held change."""
     new_cell = f"`{new}`" if new else formats.EMPTY_CELL
     return f"| `{host}` | {verdict} | `{old}` | {new_cell} | `{digest}` |"
+
+
+def list_change_values_0_3(result: list[object], serial: int, since: str) -> list[object]:
+    """Return what 0.3.0 hashed for a held change: its result, without a loss or a proxy's tokens.
+
+    For a change that is not at a proxy, 0.4.0 hashed the same.
+    """
+    return [result, serial, since]
+
+
+def list_change_values_0_2(difference: tuple[str, str], serial: int, since: str) -> list[object]:
+    """Return what 0.1.0 and 0.2.0 hashed for a held change: both values, but no planned result."""
+    return [*difference, serial, since]
+
+
+def list_warning_values_0_2(difference: tuple[str, str]) -> list[str]:
+    """Return what 0.2.0 hashed for a warning at a proxy: each exposed route, but no serial."""
+    _, exposed_routes = difference
+    return exposed_routes.split(", ")
+
+
+def format_place_0_2(namespace: str, access: str, stack: str = "") -> str:
+    """Return a host's namespace and access as 0.1.0 and 0.2.0 hashed them: `shop (login)`."""
+    owner = f"{namespace} of stack {stack}" if stack else namespace
+    return f"{owner} ({access})"

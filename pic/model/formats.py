@@ -5,7 +5,7 @@ matches what a release has stored. A report may show a format, but no digest has
 """
 
 import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Sequence
 
 # The marks and notes of a register's entries.
 
@@ -323,3 +323,110 @@ def format_lost_headers(loss: str, names: Iterable[str]) -> str:
 
 
 # The old and the new value of a guarded change.
+
+UNPUBLISHED = "unpublished"
+# Stands for the hand-made settings that pic has failed to read.
+UNREAD_SETTINGS = "unread"
+# The states of a host while the routes of its proxy are held.
+AWAY_FROM_CONTROLLER = "away from the ingress controller"
+AWAY_FROM_GATEWAY = "away from the Gateway"
+NOT_OPENED = "as closed as it is"
+BLOCKED_AT_PROXY = "blocked"
+_UNPUBLISHED_STATE = "unpublished state"
+# The protection that stays while a widening is held, by the part of a policy that widens.
+_KEPT_PROTECTIONS = {
+    "roles": "roles",
+    "users": "users",
+    "emails": "whitelist",
+    "rules": "rules",
+    "sso": "login methods",
+    "password": "login methods",
+    "pincode": "login methods",
+    "basic_auth": "login methods",
+    "links": "login methods",
+    "clients": "login methods",
+    "private": "private visibility",
+    "enabled": "disabled state",
+    "certificate": "client certificate",
+    "shared": "shared policy",
+}
+
+
+def format_ownership(owners: Sequence[str], state: str, stack: str = "") -> str:
+    """Return owners with an access or an address, such as `shop of stack prod (login)`."""
+    names = join_names(owners) if owners else UNKNOWN_OWNER
+    if stack:
+        names += f" of stack {stack}"
+    return f"{names} ({state})"
+
+
+def format_secrets(names: Iterable[str]) -> str:
+    """Return the Secrets of other namespaces that a host would use."""
+    return " and ".join(f"Secret {name}" for name in sorted(set(names)))
+
+
+def format_lost_barriers(tokens: Iterable[str]) -> str:
+    """Return the old value of a host that loses `LOGIN`, `BLOCK` or both."""
+    return " and ".join(tokens)
+
+
+def format_wider_access(parts: Iterable[str], tokens: Iterable[str]) -> tuple[str, str]:
+    """Return both values for some widenings, such as `roles` and `role Devs added`."""
+    kept = dict.fromkeys(_KEPT_PROTECTIONS[part] for part in parts)
+    return " and ".join(kept), ", ".join(tokens)
+
+
+def format_visibility_change(
+    tokens: Iterable[str], access: str, *, is_private: bool
+) -> tuple[str, str]:
+    """Return both values for a host that becomes private, or else stops being private."""
+    widenings = ", ".join(tokens)
+    if is_private:
+        return "login on the internet", f"{widenings} ({access})"
+    return _KEPT_PROTECTIONS["private"], f"{widenings} (on the internet: {access})"
+
+
+def format_backend_change(old: str, new: str, tunnels: tuple[str, str] | None) -> tuple[str, str]:
+    """Return the old and the new backends, each with its tunnel if that changes too."""
+    if tunnels is None:
+        return old, new
+    old_tunnel, new_tunnel = tunnels
+    return f"{old} through {old_tunnel}", f"{new} through {new_tunnel}"
+
+
+def format_take_over(
+    gained: Collection[tuple[str, str]],
+    dropped: Collection[tuple[str, str]],
+    included: Iterable[str],
+) -> tuple[str, str]:
+    """Return both values for a take-over, given the new values of the changes that it includes."""
+    routes = _format_routed_paths(gained)
+    if dropped:
+        routes = f"{routes} without {_format_routed_paths(dropped)}".strip()
+    return "backends", "; ".join((routes, *included))
+
+
+def _format_routed_paths(routes: Iterable[tuple[str, str]]) -> str:
+    return ", ".join(sorted({f"{path} to {backend}" for path, backend in routes}))
+
+
+def format_detour(live_proxy: str | None, backends: str, filters: Iterable[str]) -> tuple[str, str]:
+    """Return both values for new backends that lack some filters of the old proxy."""
+    old = _UNPUBLISHED_STATE if live_proxy is None else f"way through {live_proxy}"
+    return old, f"{backends} without {' and '.join(filters)}"
+
+
+def format_detour_token(digest: str) -> str:
+    """Return the approval of a detour in the register, given the hash of `format_detour`."""
+    return f"detour@{digest[:8]}"
+
+
+def format_lost_filter(*, is_live: bool) -> tuple[str, str]:
+    """Return both values for the loss of a filter at a proxy."""
+    old = "protection" if is_live else _UNPUBLISHED_STATE
+    return old, PUBLIC
+
+
+def format_exposed_items(tokens: Iterable[str]) -> str:
+    """Return the new value for the unapproved routes and filters at a proxy."""
+    return ", ".join(dict.fromkeys(tokens))

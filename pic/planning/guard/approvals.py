@@ -12,8 +12,9 @@ from pic.model.notices import Notice, Reason, Ref, Verdict, combine_digests
 from pic.model.plan import Plan, make_record_id
 from pic.planning.changes import Changes, compute_changes
 from pic.planning.desired import Desired
+from pic.planning.guard import kinds
 from pic.planning.guard.digests import Digests
-from pic.planning.guard.subjects import GuardedChange
+from pic.planning.guard.kinds import GuardedChange
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.plan_request import PlanRequest
 
@@ -72,10 +73,10 @@ class Approvals:
         That digest does not cover a password, PIN or basic authentication from another namespace's
         Secret. Such a change also has the verdict `MOVED`, but its own digest.
         """
-        is_move = change.verdict is Verdict.MOVED and not change.credentials_from_other_namespace
+        is_move = isinstance(change, kinds.OwnerChange | kinds.TunnelMove)
         return is_move and change.subject.id in self._approved_moves
 
-    def approve_warnings(self, warnings: Sequence[GuardedChange]) -> list[GuardedChange]:
+    def approve_warnings(self, warnings: Sequence[kinds.ProxyExposure]) -> list[GuardedChange]:
         """Return the warnings about a host's proxy that are approved, alone or for all hosts.
 
         Such a warning says what visitors reach already, so an approval only ends the warning. The
@@ -83,7 +84,7 @@ class Approvals:
         """
         if not self._given:
             return []
-        approved = []
+        approved: list[GuardedChange] = []
         for digest_for_all, of_one_cause in self._digests.group_by_joint_digest(warnings).items():
             if self._is_any_given(digest_for_all):
                 self._mark_used(digest_for_all)

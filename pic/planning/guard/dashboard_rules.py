@@ -11,9 +11,11 @@ from pic.model.access_control.policy import Part, refuses_everyone
 from pic.model.access_control.rule_lists import Rules
 from pic.model.plan import LiveResource, Resource
 from pic.planning.desired import Desired
+from pic.planning.guard import kinds
 from pic.planning.guard.holds import Hold, PlanBuilder
+from pic.planning.guard.kinds import GuardedChange
 from pic.planning.guard.subject_indexes import HostSubjects
-from pic.planning.guard.subjects import GuardedChange, HostSubject
+from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
 
 
@@ -44,21 +46,14 @@ def review_narrowed_hosts(builder: PlanBuilder, hosts: HostSubjects) -> None:
             _declare_rules(builder, name, effective_access.with_denials(own_rules, declared.rules))
 
 
-def with_outage_note(held: GuardedChange, builder: PlanBuilder) -> GuardedChange:
-    """Return a held change. It says if the dashboard's denials leave no way in meanwhile."""
+def admits_nobody_meanwhile(held: GuardedChange, builder: PlanBuilder) -> bool:
+    """Say whether the dashboard's denials leave no way into a host while its rules are held."""
     declared = builder.resources.get(held.subject.id)
-    if declared is None or Part.RULES not in held.parts:
-        return held
+    if declared is None or Part.RULES not in kinds.get_held_parts(held):
+        return False
     rules = declared.spec.policy.rules
     own_rules = tuple(rule for rule in rules if rule not in declared.unmanaged.rules)
-    if not refuses_everyone(rules) or refuses_everyone(own_rules):
-        return held
-    note = (
-        "The deny rules from Pangolin's dashboard refuse every visitor, since pic keeps no allow"
-        " rule that skips a login or admits someone new. Delete them there, or put a pass rule"
-        " before them"
-    )
-    return replace(held, reason=f"{held.reason}. {note}", meanwhile="gets rules that admit nobody")
+    return refuses_everyone(rules) and not refuses_everyone(own_rules)
 
 
 def _keeps_live_rules(

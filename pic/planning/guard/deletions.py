@@ -9,67 +9,24 @@ that someone has set in Pangolin's dashboard.
 
 from collections import defaultdict
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
-from pic.core.text import join_with_and
 from pic.model import serialise
-from pic.model.notices import Verdict
 from pic.model.plan import LiveResource
 from pic.model.register import GoneBy, HostEntry
-from pic.planning.block_claims import (
-    TO_BE_CLOSED,
-)
 from pic.planning.desired import Desired
+from pic.planning.guard import kinds
 from pic.planning.guard.holds import Hold, PlanBuilder
+from pic.planning.guard.kinds import REMOVALS, GuardedChange, HandMadeLoss, collect_subject_ids
+from pic.planning.guard.planned_moves import find_host_move
 from pic.planning.guard.subject_indexes import HostSubjects
-from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject, collect_subject_ids
-from pic.planning.guard.verdicts import Verdicts, make_removal
+from pic.planning.guard.subjects import HostSubject
+from pic.planning.guard.verdicts import Verdicts
 from pic.planning.hosts import effective_access
 from pic.planning.ownership import hand_made
 from pic.planning.ownership.inventory import make_live_form
 from pic.planning.ownership.next_register import with_protection_by_others
 from pic.planning.ownership.plan_request import PlanRequest
-
-_CLOSED_LATER = "stays as it is. Lifting the refusal closes it, and does not delete it"
-_UNDO_REMOVAL = "To keep the host, restore or correct its source. To delete it, approve the removal"
-_MOVE_INSTEAD = "To keep the host, approve its move or both. To delete it, approve only the removal"
-_MOVES_LATER = (
-    "This run deletes the old resource. The next run needs no approval if the settings allow the"
-    " move"
-)
-_UNDO_PRIVATE = "To keep the public host, undo the change. To replace it, approve the removal"
-
-
-@dataclass(frozen=True, slots=True)
-class _Loss:
-    """The settings that are lost with a resource; false if pic can make the resource again.
-
-    Attributes:
-        descriptions: The settings that pic has found, such as "its password".
-        read_failure: Why there may be more.
-    """
-
-    descriptions: tuple[str, ...] = ()
-    read_failure: str = ""
-
-    def __bool__(self) -> bool:
-        return bool(self.descriptions or self.read_failure)
-
-    def __str__(self) -> str:
-        """Return the effect of the deletion, as in "would lose its password"."""
-        losses = []
-        if self.descriptions:
-            losses.append(
-                f"would lose {join_with_and(self.descriptions)}, which pic cannot make again"
-            )
-        if self.read_failure:
-            losses.append(f"may lose what pic failed to read ({self.read_failure})")
-        return ", and ".join(losses)
-
-    @property
-    def digest_values(self) -> tuple[str, ...]:
-        """The losses that an approval covers. The text of a failure may differ from run to run."""
-        return (*self.descriptions, "unread") if self.read_failure else self.descriptions
 
 
 class Deletions:
@@ -94,11 +51,11 @@ class Deletions:
         self._desired = desired
         self._verdicts = verdicts
         self.at_stake: set[str] = set()
-        self._given_up = [change for change in changes if change.is_given_up]
+        self._given_up = list(filter(kinds.is_given_up, changes))
         self.closing: dict[str, str] = {}
         by_id: dict[str, list[GuardedChange]] = defaultdict(list)
         for change in changes:
-            by_id[change.subject.id].append(self._with_inheritance_named(change))
+            by_id[change.subject.id].append(self._with_inheritance(change))
         removed = {host.id for host in verdicts.removed}
         for host in verdicts.removed:
             if isinstance(host, HostSubject):
@@ -113,33 +70,27 @@ class Deletions:
     ) -> list[GuardedChange]:
         """Return the held changes, with the move of each deleted host as that of a free name."""
         removed = {host.id for host in self._verdicts.removed}
-        deleted = removed & collect_subject_ids(change for change in approved if change.loses)
+        deleted = removed & collect_subject_ids(change for change in approved if change.loss)
         updated = [change for change in held if change.subject.id not in deleted]
         for host in (move.subject for move in self._given_up):
             if isinstance(host, HostSubject) and host.id in deleted:
                 entry = with_protection_by_others(host.entry, host.approved)
-                if move := replace(host, entry=entry, live=None, objects=()).find_planned_move():
-                    reason = f"{move.reason}. {_MOVES_LATER}"
-                    updated.append(replace(move, reason=reason, is_given_up=True))
+                if move := find_host_move(replace(host, entry=entry, live=None, objects=())):
+                    updated.append(replace(move, follows_deletion=True, is_given_up=True))
         return updated
 
-    def _with_inheritance_named(self, change: GuardedChange) -> GuardedChange:
-        """Return the move of a given-up host, naming the settings that the new owner inherits.
+    def _with_inheritance(self, change: GuardedChange) -> GuardedChange:
+        """Return the move of a given-up host, with the settings that the new owner inherits.
 
         Any other change is returned as it is.
         """
         host = change.subject
-        if not (change.is_given_up and isinstance(host, HostSubject)) or _is_replaced(host):
+        if not (kinds.is_given_up(change) and isinstance(host, HostSubject)) or _is_replaced(host):
             return change
         loss = self._assess_loss(host)
-        if not loss or self._verdicts.is_deleted_on_purpose(host):
+        if loss is None or self._verdicts.is_deleted_on_purpose(host):
             return change
-        unread = ("whatever pic failed to read",) if loss.read_failure else ()
-        reason = (
-            f"{change.reason}. If you approve, that namespace gets the host's resource with"
-            f" {join_with_and((*loss.descriptions, *unread))}"
-        )
-        return replace(change, reason=reason, loses=loss.digest_values)
+        return replace(change, loss=replace(loss, is_inherited=True))
 
     def _judge_removal(
         self, host: HostSubject, changes: list[GuardedChange]
@@ -150,29 +101,27 @@ class Deletions:
         another namespace is offered beside it, unless that needs a new resource anyway.
         """
         if any(change.verdict in REMOVALS for change in changes):
-            return [self._with_removal_loss(change, host) for change in changes]
+            loss = self._assess_loss(host)
+            return [
+                replace(change, loss=loss) if isinstance(change, kinds.PlainRemoval) else change
+                for change in changes
+            ]
         if host.live is None or self._verdicts.is_deleted_on_purpose(host):
             return changes
         loss = self._assess_loss(host)
-        if not loss:
+        if loss is None:
             return changes
         if not host.is_closed:
             self.closing[host.id] = f"{host.entry.since}/{host.entry.serial}"
-        cause = self._desired.removal_reasons.get(host.live.key)
-        why = cause.text if cause else "only another namespace asks for the host"
-        can_move = any(change.is_given_up and change.loses for change in changes)
-        reason = f"{why}. Deleting the host {loss}. {_MOVE_INSTEAD if can_move else _UNDO_REMOVAL}"
-        return [*(changes if can_move else ()), self._make_held_deletion(host, reason, loss)]
-
-    def _with_removal_loss(self, change: GuardedChange, host: HostSubject) -> GuardedChange:
-        """Return a removal that is held for another cause, naming the settings that it would lose.
-
-        A change that is no removal is returned as it is.
-        """
-        if change.verdict not in REMOVALS:
-            return change
-        change = _with_loss_named(change, self._assess_loss(host))
-        return replace(change, meanwhile=TO_BE_CLOSED) if host.is_closed else change
+        can_move = any(kinds.is_given_up(change) and change.loss for change in changes)
+        deletion = kinds.HandMadeDeletion(
+            subject=host,
+            loss=loss,
+            is_run_refused=self._is_closing_refused(host),
+            cause=self._desired.removal_reasons.get(host.live.key),
+            can_move=can_move,
+        )
+        return [*changes, deletion] if can_move else [deletion]
 
     def _judge_replacement(
         self, host: HostSubject, changes: list[GuardedChange]
@@ -186,7 +135,7 @@ class Deletions:
         if host.id in self._desired.approved_moves or self._verdicts.is_preview(host):
             return changes
         loss = self._assess_loss(host)
-        if not loss:
+        if loss is None:
             return changes
         if host.live and host.live.policy.private:
             # A host that leaves the private network lets more visitors in. Because of the loss,
@@ -197,34 +146,32 @@ class Deletions:
                 if change.subject.id == host.id
             ]
             return [
-                replace(_with_loss_named(change, loss), ignores_limit=True)
-                for change in changes + within_limit
+                replace(change, loss=loss, ignores_limit=True) for change in changes + within_limit
             ]
         # One approval covers all changes of the host. The entry of a closed host stays as it is, so
         # it could not keep the approval of only some.
-        reason = f"a private host needs a new resource. Deleting the public one {loss}"
-        reason = ". Besides, ".join((reason, *(change.reason for change in changes)))
-        # `tokens` are what the register notes once a change at the host's proxy is approved.
-        tokens = tuple(token for change in changes for token in change.tokens)
-        deletion = self._make_held_deletion(host, f"{reason}. {_UNDO_PRIVATE}", loss)
-        return [replace(deletion, tokens=tokens)]
+        is_refused = self._is_closing_refused(host)
+        return [
+            kinds.PrivateReplacement(
+                subject=host, loss=loss, is_run_refused=is_refused, included=changes
+            )
+        ]
 
-    def _assess_loss(self, host: HostSubject) -> _Loss:
+    def _assess_loss(self, host: HostSubject) -> HandMadeLoss | None:
         """Return the loss that a host's deletion would cause, and add the host to `at_stake`."""
         live = host.live
         # pic sees no dashboard behind an operator's object, and a port has nothing that counts.
         if live is None or not live.is_observed or live.port:
-            return _Loss()
+            return None
         self.at_stake.add(host.id)
-        descriptions = tuple(hand_made.describe_settings(live, self._request.memory))
-        return _Loss(descriptions=descriptions, read_failure=live.read_failure)
+        settings = tuple(hand_made.describe_settings(live, self._request.memory))
+        if not settings and not live.read_failure:
+            return None
+        return HandMadeLoss(settings=settings, read_failure=live.read_failure or None)
 
-    def _make_held_deletion(self, host: HostSubject, reason: str, loss: _Loss) -> GuardedChange:
-        """Return the held deletion of a host that is closed in the meantime."""
-        # A run that would remove every host is refused as a whole, and closes no further host.
-        is_refused = self._verdicts.nothing_survives and not host.is_closed
-        change = replace(make_removal(Verdict.REMOVED, host, reason), loses=loss.digest_values)
-        return replace(change, closes=True, meanwhile=_CLOSED_LATER if is_refused else TO_BE_CLOSED)
+    def _is_closing_refused(self, host: HostSubject) -> bool:
+        """Say whether a host stays open, because a run that would remove every host closes none."""
+        return self._verdicts.nothing_survives and not host.is_closed
 
 
 def _is_replaced(host: HostSubject) -> bool:
@@ -232,14 +179,6 @@ def _is_replaced(host: HostSubject) -> bool:
     if host.live is None or host.planned is None:
         return False
     return effective_access.is_replaced(host.planned, host.live)
-
-
-def _with_loss_named(change: GuardedChange, loss: _Loss) -> GuardedChange:
-    """Return a change whose reason names the loss that its approval would cause, if any."""
-    if not loss:
-        return change
-    reason = f"{change.reason}. Approving deletes its resource, and {loss}"
-    return replace(change, reason=reason, loses=loss.digest_values)
 
 
 def close_hosts(
@@ -261,7 +200,7 @@ def close_hosts(
             to_close[name] = host
     if not request.protects_only:
         for change in held:
-            if change.closes and isinstance(change.subject, HostSubject):
+            if isinstance(change, kinds.ClosingDeletion):
                 to_close[change.subject.id] = change.subject
     for name, host in to_close.items():
         if host.live:

@@ -1,6 +1,6 @@
 """Makes the digest of a change: the hash with which a user approves exactly that change.
 
-A digest covers the subject, the verdict, the difference that the report shows, and the result: the
+A digest covers the subject, the verdict, the old and new `hashed_values`, and the result: the
 namespace, the whole access, and the routes of a shared host. It also covers the serial of the
 subject's entry in the register. An approval raises that serial, so a digest works once. It covers
 nothing of another host. Apart from the loss that a held deletion names, it covers nothing that the
@@ -12,11 +12,15 @@ approval only ends the warning.
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
+from typing import assert_never
 
+from pic.model import earlier_digests
 from pic.model.notices import combine_digests, make_digest
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import AnyEntry, Register
-from pic.planning.guard.subjects import REMOVALS, GuardedChange, Subject
+from pic.planning.guard import earlier_values, hashed_values, kinds
+from pic.planning.guard.kinds import REMOVALS, GuardedChange
+from pic.planning.guard.subjects import Subject
 from pic.planning.hosts import protections
 from pic.planning.ownership.plan_request import PlanRequest
 
@@ -58,75 +62,61 @@ class Digests:
         the start time of the register entry. An approval raises that serial, so a digest works only
         once.
         """
-        subject = change.subject
-        # `closes` marks a deletion during whose hold the host is blocked. If that host is still
-        # planned, a new resource replaces it, so the digest must cover the new resource.
-        is_replaced = change.closes and subject.planned is not None
-        if change.verdict in REMOVALS and not is_replaced:
-            # A block may reach the host while its removal is held, so access does not count.
-            # A live host is identified by its uid, and a DNS record by its address (`place`).
-            live = subject.live
-            identity = live.uid if isinstance(live, LiveResource) else change.digest_difference[0]
-            result: list[object] = [subject.namespace, identity]
-        else:
-            result = [change.digest_difference, self._list_planned_values(subject)]
-        # A change with a `cause` is at a proxy. Its `tokens` name the routes or filters to approve.
-        if change.cause:
-            result.append(change.tokens)
-        # `loses` names what the deletion destroys and pic cannot make again, such as a share link.
-        if change.loses:
-            result.append(change.loses)
-        entry = self._choose_entry(subject)
+        result = self._list_result(change, hashed_values.format_difference(change))
+        if hashed_values.covers_proxy_tokens(change):
+            result.append(hashed_values.list_proxy_tokens(change))
+        if change.loss:
+            result.append(hashed_values.list_lost_settings(change.loss))
+        entry = self._choose_entry(change.subject)
         return self._hash_change(change, result, entry.serial, entry.since)
 
+    def _list_result(self, change: GuardedChange, difference: tuple[str, str]) -> list[object]:
+        """Return the values that name the result of a change, given its old and its new value."""
+        subject = change.subject
+        # A new resource replaces a closed host that is still planned, so the digest must cover it.
+        is_replaced = isinstance(change, kinds.ClosingDeletion) and subject.planned is not None
+        if change.verdict not in REMOVALS or is_replaced:
+            return [difference, self._list_planned_values(subject)]
+        # A block may reach the host while its removal is held, so access does not count. A live
+        # host is identified by its uid, and a DNS record by its address, which is its old value.
+        live = subject.live
+        return [subject.namespace, live.uid if isinstance(live, LiveResource) else difference[0]]
+
     def group_by_joint_digest(
-        self, warnings: Iterable[GuardedChange]
-    ) -> dict[str, list[GuardedChange]]:
+        self, warnings: Iterable[kinds.ProxyExposure]
+    ) -> dict[str, list[kinds.ProxyExposure]]:
         """Return the groups of warnings that have the same cause, by the digest of each group.
 
         If one filter of Traefik causes warnings for ten hosts, one digest approves all ten. A
         warning that shares its cause with no other is left out.
         """
-        by_cause: dict[str, list[GuardedChange]] = {}
+        by_cause: dict[frozenset[str], list[kinds.ProxyExposure]] = {}
         for warning in warnings:
-            by_cause.setdefault(warning.cause, []).append(warning)
+            by_cause.setdefault(_collect_causes(warning), []).append(warning)
         groups = [group for group in by_cause.values() if len(group) > 1]
         return {combine_digests(map(self.compute_digest, group)): group for group in groups}
 
-    def compute_earlier_formats(self, change: GuardedChange) -> tuple[str, str, str]:
-        """Return the three digests that earlier releases gave a change, the newest format first.
+    def compute_earlier_formats(self, change: GuardedChange) -> tuple[str, ...]:
+        """Return the digests that earlier releases gave a change, the newest format first.
 
         pic still accepts them, so that an approval survives an upgrade.
-
-        - 0.3.0 has today's format, but without the loss of a deletion. For a change at a proxy,
-          which has a `cause`, it hashes the texts of 0.2.0 and no `tokens`. For any other change,
-          this is also the digest of 0.4.0.
-        - The second release of 0.2.0 hashes its own texts for the old and the new value
-          (`legacy_difference`), and not the planned result.
-        - 0.1.0 and the first release of 0.2.0 do the same, but may have other texts for a change
-          that widens access (`older_difference`).
         """
         entry = change.subject.entry
-        difference_0_2 = change.legacy_difference
-        difference_0_3 = difference_0_2 if change.cause else change.digest_difference
-        difference_0_1 = change.older_difference or difference_0_2
-        digest_0_3 = self.compute_digest(
-            replace(change, hashed_difference=difference_0_3, cause="", loses=())
+        entry_0_3 = self._choose_entry(change.subject)
+        result_0_3 = self._list_result(change, earlier_values.format_difference_0_3(change))
+        difference_0_2 = earlier_values.format_difference_0_2(change)
+        difference_0_1 = earlier_values.format_difference_0_1(change)
+        recipes = (
+            earlier_digests.list_change_values_0_3(result_0_3, entry_0_3.serial, entry_0_3.since),
+            earlier_digests.list_change_values_0_2(difference_0_2, entry.serial, entry.since),
+            earlier_digests.list_change_values_0_2(difference_0_1, entry.serial, entry.since),
         )
-        digest_0_2 = self._hash_change(change, *difference_0_2, entry.serial, entry.since)
-        digest_0_1 = self._hash_change(change, *difference_0_1, entry.serial, entry.since)
-        return digest_0_3, digest_0_2, digest_0_1
+        return tuple(self._hash_change(change, *values) for values in recipes)
 
-    def compute_earlier_warning_digest(self, warning: GuardedChange) -> str:
-        """Return the digest that the second release of 0.2.0 gave a warning about a shared host.
-
-        That digest hashes only the names of the exposed routes, and no serial. pic still accepts
-        it, so that an approval survives an upgrade.
-        """
-        # `legacy_difference` has that release's texts for the old and the new value. The new value
-        # lists the routes that the host exposes at its proxy.
-        exposed_routes = warning.legacy_difference[1].split(", ")
-        return self._hash_change(warning, *exposed_routes)
+    def compute_earlier_warning_digest(self, warning: kinds.ProxyExposure) -> str:
+        """Return the digest that the second release of 0.2.0 gave a warning about a shared host."""
+        difference = earlier_values.format_difference_0_2(warning)
+        return self._hash_change(warning, *earlier_digests.list_warning_values_0_2(difference))
 
     def _hash_change(self, change: GuardedChange, *values: object) -> str:
         """Return a hash of the cluster, the stack, the subject, the verdict and some values."""
@@ -177,3 +167,14 @@ class Digests:
         if self.routes_at_proxy:
             sharers.update(self.routes_at_proxy(planned))
         return sorted(sharers)
+
+
+def _collect_causes(warning: kinds.ProxyExposure) -> frozenset[str]:
+    """Return the names of the routes and filters behind a warning, which many hosts may share."""
+    match warning:
+        case kinds.LostProxyFilter():
+            return frozenset(warning.filters)
+        case kinds.ExposedRoutes():
+            return frozenset(exposed.cause for exposed in warning.unapproved.items)
+        case _:
+            assert_never(warning)

@@ -11,7 +11,6 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from pic.core import wording
 from pic.model import names
 from pic.model.access_control.policy import MEMBERS, OPEN, SECRETS, AccessPolicy, Part
 from pic.model.access_control.widening import (
@@ -24,26 +23,26 @@ from pic.model.access_control.widening import (
 from pic.model.formats import SWITCH_IMPLIED, SWITCH_OFF, SWITCH_ON
 from pic.model.ingress import Ingress
 from pic.model.marks import FlagMark
-from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import AccessAnnotations, hash_source
 from pic.planning.desired import Desired
 from pic.planning.guard import (
     access_annotations,
+    kinds,
     plain_meaning,
     protection_wishes,
     rollbacks,
 )
 from pic.planning.guard.access_annotations import BLOCK, SSO
 from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
 from pic.planning.guard.objections import (
     MOST_LOGINS,
     Objection,
     PlainObjection,
-    describe_objection,
 )
 from pic.planning.guard.subject_indexes import HostSubjects
-from pic.planning.guard.subjects import GuardedChange, HostSubject, collect_subject_ids
+from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
 from pic.planning.ownership import hand_made
 from pic.planning.ownership.plan_request import PlanRequest
@@ -54,17 +53,6 @@ if TYPE_CHECKING:
     from pic.planning.guard.proxies.sharing import SharedHostGuard
 
 _RULES = PASSING[Part.RULES]
-_EMPTY_RULES_ADVICE = f'To remove the rules without an approval, write {_RULES}: "[]"'
-# The changes that are no widening by an annotation, and so get no objection of their own.
-_OUT_OF_SCOPE = {
-    Verdict.WEAKENED: "a take-over, or the loss of a filter of an ingress controller or Gateway",
-    Verdict.MOVED: "a move to another namespace",
-    Verdict.REMOVED: "a deletion",
-    Verdict.OUTSIDE: "a deletion",
-    Verdict.RETARGETED: "a change of backends or addresses",
-    Verdict.SHADOWING: "the use of a server's name",
-    Verdict.SHARED: "the routes and filters of an ingress controller or Gateway",
-}
 
 
 @dataclass(frozen=True, slots=True)
@@ -153,13 +141,13 @@ class ExplicitEdits:
             if not gateway.parent
         }
 
-    def with_objections(self, widenings: Sequence[GuardedChange]) -> list[GuardedChange]:
+    def with_objections(self, widenings: Sequence[kinds.AccessChange]) -> list[kinds.AccessChange]:
         """Return the widenings of a run, each with its `objection`. Explicit ones have none.
 
         An objection to one widening applies to all widenings of its host.
         """
         objections = {name: self._find_objection(name) for name in collect_subject_ids(widenings)}
-        losing_login = [change.subject for change in widenings if change.ends_login]
+        losing_login = [change.subject for change in widenings if kinds.ends_login(change)]
         for host in losing_login:
             if FlagMark.MANY_LOGINS in host.entry.marks:
                 objections[host.id] = PlainObjection.MANY_LOGINS
@@ -168,22 +156,25 @@ class ExplicitEdits:
             objections |= dict.fromkeys(counted, PlainObjection.MANY_LOGINS)
         return [replace(change, objection=objections[change.subject.id]) for change in widenings]
 
-    def advise_empty_rules(self, held: Sequence[GuardedChange]) -> list[GuardedChange]:
-        """Return the held changes. Each names `rules: "[]"` if that would end its host's holds."""
+    def select_passing_with_empty_rules(self, held: Sequence[GuardedChange]) -> set[GuardedChange]:
+        """Return the held changes of rules for which `rules: "[]"` would end the host's holds."""
         needing_digest = collect_subject_ids(
             change
             for change in held
-            if change.ignores_limit or change.objection in (None, PlainObjection.MANY_LOGINS)
+            if change.ignores_limit
+            or kinds.get_objection(change) in (None, PlainObjection.MANY_LOGINS)
         )
-        advised = []
+        passing = set()
         for change in held:
             name = change.subject.id
-            is_about_rules = Part.RULES in change.parts and name not in needing_digest
-            if is_about_rules and self._would_deploy_empty_rules(name):
-                advised.append(replace(change, reason=f"{change.reason}. {_EMPTY_RULES_ADVICE}"))
-            else:
-                advised.append(change)
-        return advised
+            is_about_rules = Part.RULES in kinds.get_held_parts(change)
+            if (
+                is_about_rules
+                and name not in needing_digest
+                and self._would_deploy_empty_rules(name)
+            ):
+                passing.add(change)
+        return passing
 
     def _would_deploy_empty_rules(self, name: str) -> bool:
         """Say whether all widenings of a host are explicit once its deleted rules are `[]`."""
@@ -255,7 +246,7 @@ class ExplicitEdits:
         if host is None or host.planned is None or host.live is None:
             return {}
         returns = host.entry.gone or host.is_closed or host.is_awaited
-        if returns or host.live.offered or host.is_moving or host.find_planned_move():
+        if returns or host.live.offered or host.is_moving or host.has_planned_move:
             return {}
         if self._defeats_dashboard(host, host.planned, host.live):
             return {}
@@ -369,16 +360,6 @@ class ExplicitEdits:
             )
             for key in baseline.keys() | present.keys()
         ]
-
-
-def with_objection_sentence(held: GuardedChange) -> GuardedChange:
-    """Return a held change whose reason ends with why `pic:autoApprove` does not approve it."""
-    if held.objection is None:
-        objection = f"it never approves {_OUT_OF_SCOPE[held.verdict]}"
-    else:
-        objection = describe_objection(held.objection)
-    sentence = f"{wording.name_setting('autoApprove')} does not apply, because {objection}"
-    return replace(held, reason=f"{held.reason}. {sentence}")
 
 
 def _get_retried_annotations(host: HostSubject) -> AccessAnnotations:

@@ -18,12 +18,14 @@ from pic.model.marks import EntryMark, FlagMark, LimitMark
 from pic.model.notices import Verdict
 from pic.model.stored_marks import round_ratio, sort_marks
 from pic.planning.desired import Desired
+from pic.planning.guard import kinds
+from pic.planning.guard.hashed_values import list_proxy_tokens
 from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
 from pic.planning.guard.objections import (
     PlainObjection,
 )
 from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
-from pic.planning.guard.subjects import GuardedChange, collect_subject_ids
 from pic.planning.hosts import logins
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
@@ -73,14 +75,21 @@ def compute_next_marks(
                 marks[name] = set(entry.marks) - {FlagMark.INFERRED}
     for change in held:
         mark = _make_limit_mark(change.verdict, request.settings)
-        # No limit holds a change at a proxy, which has `tokens`, or the deletion of a closed host.
-        if mark and not (change.passes_in_time or change.tokens or change.closes):
+        if mark and _leaves_mark(change):
             marks.setdefault(change.subject.id, set()).add(mark)
         if _exceeds_login_limit(change, request.settings):
             marks.setdefault(change.subject.id, set()).add(FlagMark.MANY_LOGINS)
     for name in _find_inferred_ids(builder, hosts, records):
         marks.setdefault(name, set()).add(FlagMark.INFERRED)
     return {name: sort_marks(marks[name]) for name in marks}
+
+
+def _leaves_mark(held: GuardedChange) -> bool:
+    """Say whether a held change gets the mark of its verdict's limit."""
+    if isinstance(held, kinds.RemovalOverLimit):
+        return not held.passes_in_time
+    # No limit holds the deletion of a closed host, or a change at a proxy.
+    return not (isinstance(held, kinds.ClosingDeletion) or list_proxy_tokens(held))
 
 
 def with_opt_outs(
@@ -110,7 +119,7 @@ def with_opt_outs(
 
 def _exceeds_login_limit(held: GuardedChange, settings: Settings) -> bool:
     """Say whether the limit of `pic:autoApprove` holds the loss of a login, or has held it."""
-    if not held.ends_login or held.objection is not PlainObjection.MANY_LOGINS:
+    if not kinds.ends_login(held) or kinds.get_objection(held) is not PlainObjection.MANY_LOGINS:
         return False
     return (
         settings.auto_approve is AutoApprove.EXPLICIT

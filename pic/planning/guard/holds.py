@@ -21,8 +21,11 @@ from pic.model.notices import Reason, Verdict
 from pic.model.plan import LiveResource, Record, Resource
 from pic.model.register import HostEntry
 from pic.planning import block_texts
+from pic.planning.guard import kinds
+from pic.planning.guard.hashed_values import list_proxy_tokens
+from pic.planning.guard.kinds import REMOVALS, GuardedChange
 from pic.planning.guard.subject_indexes import HostSubjects
-from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject, RecordSubject
+from pic.planning.guard.subjects import HostSubject, RecordSubject
 from pic.planning.hosts import effective_access, private
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import moves
@@ -103,7 +106,7 @@ class PlanBuilder:
         by_host: dict[str, list[GuardedChange]] = {}
         # A record that its owner has given up can have two held changes. The move drops the record,
         # and the removal puts it back. So such moves must come first.
-        for change in sorted(held_changes, key=lambda change: not change.is_given_up):
+        for change in sorted(held_changes, key=lambda change: not kinds.is_given_up(change)):
             if isinstance(change.subject, HostSubject):
                 by_host.setdefault(change.subject.id, []).append(change)
             else:
@@ -116,12 +119,12 @@ class PlanBuilder:
 
         A record is given up if its owner no longer asks for it, and only another namespace does.
         """
-        if subject.live is None or change.is_given_up:
+        if subject.live is None or kinds.is_given_up(change):
             self.records.pop(subject.id, None)
             return
         # The planned sources stay the owners only if nothing but the address would change. If the
         # record would also move, they are in the new namespace.
-        keeps_owners = change.verdict is Verdict.RETARGETED and not subject.find_planned_move()
+        keeps_owners = change.verdict is Verdict.RETARGETED and not subject.has_planned_move
         owners = self.records[subject.id].owners if keeps_owners else ()
         self.records[subject.id] = Record(subject.live.host, subject.live.ip, owners, kept=True)
 
@@ -187,12 +190,20 @@ def make_hold(changes: Sequence[GuardedChange]) -> Hold:
     resource = host.planned
     if resource is None or Verdict.SHADOWING in by_verdict:
         return Hold(None)
-    if any(change.is_given_up or change.is_take_over for change in changes):
+    if any(
+        kinds.is_given_up(change) or isinstance(change, kinds.ResourceTakeOver)
+        for change in changes
+    ):
         return Hold(None)
     # If any held change is about more than access, the host's move cannot go ahead.
-    if host.is_moved_by(resource) and not all(change.is_about_access for change in changes):
+    if host.is_moved_by(resource) and not _concern_only_access(changes):
         return make_live_form_hold(host)
     return _make_partial_hold(resource, host, changes)
+
+
+def _concern_only_access(changes: Sequence[GuardedChange]) -> bool:
+    """Say whether all changes are about access in Pangolin, so that new backends may pass."""
+    return all(isinstance(change, kinds.AccessChange | kinds.ForeignSecrets) for change in changes)
 
 
 def _make_partial_hold(
@@ -204,9 +215,12 @@ def _make_partial_hold(
     backends or the protection of a live resource and there is none, nothing is declared.
     """
     credentials_from_other_namespace = [
-        credential for change in changes for credential in change.credentials_from_other_namespace
+        credential
+        for change in changes
+        if isinstance(change, kinds.ForeignSecrets)
+        for credential in change.secrets
     ]
-    held_parts = frozenset(part for change in changes for part in change.parts)
+    held_parts = frozenset(part for change in changes for part in kinds.get_held_parts(change))
     wanted = effective_access.compute_policy_after(resource, host.current)
     if credentials_from_other_namespace:
         # The guard judged the access with these credentials in place. Without them, any other part
@@ -216,8 +230,7 @@ def _make_partial_hold(
             resource, host, credentials_from_other_namespace
         )
     may_open = host.approved.blocked or (host.approved.has_login and not wanted.has_login)
-    # `tokens` name the routes or filters at a proxy, such as Traefik, that a change is about.
-    has_change_at_proxy = any(change.tokens for change in changes)
+    has_change_at_proxy = any(map(list_proxy_tokens, changes))
     if may_open and host.entry.proxy and has_change_at_proxy:
         # The hold keeps the host at its old proxy, but the guard has judged only the routes at the
         # planned one. So the host must not lose its block or login, and all of its access is held.
@@ -231,7 +244,7 @@ def _make_partial_hold(
         # A new resource would get a copy of the protection that others had set. pic would count the
         # copy as its own, and the settings may let pic remove that without an approval.
         return Hold(None, Withheld(resource, allowed))
-    if not all(change.is_about_access for change in changes):
+    if not _concern_only_access(changes):
         if host.live is None:
             return Hold(None)
         resource = _with_live_backends(resource, host.live, is_private=wanted.private)

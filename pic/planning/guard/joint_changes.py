@@ -9,15 +9,17 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from pic.model.notices import Verdict
+from pic.planning.guard import kinds
+from pic.planning.guard.hashed_values import list_proxy_tokens
 from pic.planning.guard.holds import make_hold
-from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject
+from pic.planning.guard.kinds import REMOVALS, GuardedChange
+from pic.planning.guard.subjects import HostSubject
 from pic.planning.ownership import moves
 
 
 def group_by_host(changes: Iterable[GuardedChange]) -> dict[str, list[GuardedChange]]:
     """Return the changes of each host, without removals, which always stand alone."""
-    changes_by_host = defaultdict(list)
+    changes_by_host: dict[str, list[GuardedChange]] = defaultdict(list)
     for change in changes:
         if isinstance(change.subject, HostSubject) and change.verdict not in REMOVALS:
             changes_by_host[change.subject.id].append(change)
@@ -33,13 +35,7 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
     others = [other for other in held if other is not change]
     if not others or not isinstance(host, HostSubject) or change.verdict in REMOVALS:
         return True
-    # A new tunnel, or a password from another namespace's Secret, also has the verdict `MOVED`.
-    # This case is only for the move of the host itself.
-    if (
-        change.verdict is Verdict.MOVED
-        and host.find_planned_move()
-        and not change.credentials_from_other_namespace
-    ):
+    if isinstance(change, kinds.HostMove):
         return can_move(others)
     outcome_if_approved = make_hold(others)
     resource = outcome_if_approved.remembered_resource
@@ -47,8 +43,8 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
     # closed (blocked in place of being deleted), since its entry then stays as it is.
     if resource is None or (resource.kept and host.is_closed):
         return False
-    if change.tokens:
-        # A change with `tokens` is at a proxy, such as Traefik. The register stores its approval,
+    if list_proxy_tokens(change):
+        # Such a change is at a proxy, such as Traefik. The register stores its approval,
         # but only for the owners in the entry. So it cannot pass while a change of owners is held.
         has_new_owners = host.planned is not None and moves.changes_owners(host.entry, host.planned)
         return not (resource.kept and has_new_owners)
@@ -69,26 +65,25 @@ def merge_second_names(changes: Sequence[GuardedChange]) -> list[GuardedChange]:
     Both ask whether to publish a new public host. The digest of `shared` covers the host's access,
     so it serves for both, and one that an earlier release has printed stays valid.
     """
-    shared = {change.subject.id for change in changes if change.verdict is Verdict.SHARED}
+    shared = {change.subject.id for change in changes if isinstance(change, kinds.ExposedRoutes)}
     bypasses = {
         change.subject.id: change
         for change in changes
-        if change.subject.id in shared and _only_bypasses_login(change)
+        if isinstance(change, kinds.LostLoginOrBlock)
+        and change.subject.id in shared
+        and _only_bypasses_login(change.subject)
     }
-    merged = []
+    merged: list[GuardedChange] = []
     for change in changes:
         bypass = bypasses.get(change.subject.id)
-        if bypass and change.verdict is Verdict.SHARED:
-            merged.append(replace(change, reason=f"{change.reason}. Besides, {bypass.reason}"))
+        if bypass and isinstance(change, kinds.ExposedRoutes):
+            merged.append(replace(change, second_name=bypass))
         elif change is not bypass:
             merged.append(change)
     return merged
 
 
-def _only_bypasses_login(change: GuardedChange) -> bool:
-    """Say whether a change is about a second name that had no login or block of its own."""
-    host = change.subject
-    if not isinstance(host, HostSubject) or host.current or not host.entry.second_name_of:
-        return False
+def _only_bypasses_login(host: HostSubject) -> bool:
+    """Say whether a host is a new second name that had no login or block of its own."""
     own = host.entry.declared
-    return change.ends_login_or_block and not own.has_login and not own.blocked
+    return host.is_new_second_name and not own.has_login and not own.blocked

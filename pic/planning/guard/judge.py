@@ -8,7 +8,7 @@ If two namespaces ask for one host, planning offers a digest that moves it. Each
 approved is in `Desired.approved_moves` before the guard runs.
 """
 
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import TYPE_CHECKING
@@ -16,12 +16,8 @@ from typing import TYPE_CHECKING
 from pic.model.access_control import unmanaged
 from pic.model.access_control.policy import OPEN
 from pic.model.notices import NO_STOP, Held, Notice, Reason, Verdict
-from pic.model.plan import LiveResource, Plan, Resource, make_record_id
+from pic.model.plan import Plan, Resource, make_record_id
 from pic.model.register import GoneBy, Register, format_time, parse_time
-from pic.planning.block_claims import (
-    TO_BE_BLOCKED,
-    TO_BE_KEPT_BLOCKED,
-)
 from pic.planning.changes import compute_changes
 from pic.planning.desired import Desired
 from pic.planning.guard import (
@@ -29,6 +25,7 @@ from pic.planning.guard import (
     deletions,
     hold_marks,
     joint_changes,
+    kinds,
     protectors,
     refusals,
     refused_run,
@@ -36,13 +33,14 @@ from pic.planning.guard import (
     widened_hosts,
 )
 from pic.planning.guard.approvals import SETTING, Approvals
+from pic.planning.guard.circumstances import HoldCircumstances
 from pic.planning.guard.deletions import Deletions
 from pic.planning.guard.digests import Digests
-from pic.planning.guard.explicit_edits import ExplicitEdits, with_objection_sentence
+from pic.planning.guard.explicit_edits import ExplicitEdits
 from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.kinds import REMOVALS, GuardedChange, collect_subject_ids
 from pic.planning.guard.opened_names import OpenedNames
 from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
-from pic.planning.guard.subjects import REMOVALS, GuardedChange, RecordSubject, collect_subject_ids
 from pic.planning.guard.temporary_blocks import TemporaryBlocks
 from pic.planning.guard.verdicts import Verdicts
 from pic.planning.hosts import effective_access
@@ -56,12 +54,6 @@ from pic.settings.parse import AutoApprove
 
 if TYPE_CHECKING:
     from pic.planning.guard.proxies.sharing import SharedHostGuard
-
-_TOGETHER = ". Its digest counts only together with those of the host's other held changes"
-_ENDS_IN_BLOCK = (
-    ". With the new access, strangers would pass an address allow list of the proxy, so pic would"
-    " block the host"
-)
 
 
 def judge_desired_state(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Plan:
@@ -115,6 +107,7 @@ class _Decision:
         deletions: The losses of the hosts that would be deleted.
         approved: The changes that a digest of this run approves.
         held: The changes without such a digest.
+        stopped: The changes whose digest the user has given, but which stay held with another.
         warnings: The routes that a host exposes at its proxy already. They hold nothing, but have a
             digest that ends the warning.
         approved_ids: The hosts and records for which this run uses up a digest.
@@ -127,7 +120,8 @@ class _Decision:
     deletions: Deletions
     approved: Sequence[GuardedChange]
     held: Sequence[GuardedChange]
-    warnings: Sequence[GuardedChange]
+    stopped: Collection[GuardedChange]
+    warnings: Sequence[kinds.ProxyExposure]
     approved_ids: set[str]
     stuck_moves: Mapping[str, str]
 
@@ -182,7 +176,7 @@ class _Guard:
             # A subject that its owner has given up counts as removed until its move is approved.
             # An approved move is no removal, so it must not count against the other removals.
             approved_moves = offered_moves | collect_subject_ids(
-                change for change in approved if change.is_given_up
+                filter(kinds.is_given_up, approved)
             )
             findings = first_findings
             if approved_moves != offered_moves:
@@ -204,7 +198,9 @@ class _Guard:
             if len(passing) == len(approved):
                 break
             approved = passing
-        held = [self._with_joint_note(change, given_digests) for change in held]
+        stopped = {
+            change for change in held if self._digests.compute_digest(change) in given_digests
+        }
         held = findings.deletions.update_moves(held, approved)
         approved_ids = (
             collect_subject_ids(approved).union(self._desired.approved_owners) - stuck_moves.keys()
@@ -215,13 +211,14 @@ class _Guard:
             deletions=findings.deletions,
             approved=approved,
             held=held,
+            stopped=stopped,
             warnings=warnings,
             approved_ids=approved_ids,
             stuck_moves=stuck_moves,
         )
 
     def _approve_by_given_digests(
-        self, findings: _Findings, warnings: Sequence[GuardedChange]
+        self, findings: _Findings, warnings: Sequence[kinds.ProxyExposure]
     ) -> list[GuardedChange]:
         """Return the changes and warnings for which the user has given a digest."""
         changes = findings.deletions.changes
@@ -243,12 +240,6 @@ class _Guard:
             for host, digest in self._desired.approved_moves.items()
             if host in held_by_host and not joint_changes.can_move(held_by_host[host])
         }
-
-    def _with_joint_note(self, held: GuardedChange, given_digests: set[str]) -> GuardedChange:
-        """Return a held change. If the user has approved it, its reason says why it still waits."""
-        if self._digests.compute_digest(held) in given_digests:
-            return replace(held, reason=held.reason + _TOGETHER)
-        return held
 
     def _can_deploy(
         self,
@@ -309,7 +300,7 @@ class _Guard:
         )
         return of_hosts, of_records
 
-    def _with_objections(self, widenings: Sequence[GuardedChange]) -> list[GuardedChange]:
+    def _with_objections(self, widenings: Sequence[kinds.AccessChange]) -> list[kinds.AccessChange]:
         """Return the widenings, each with what keeps the settings from approving it."""
         return list(map(self._opened_names.with_objection, self._edits.with_objections(widenings)))
 
@@ -499,45 +490,31 @@ class _Guard:
         resources = builder.resources
         # An approval raises the subject's serial, and so changes its other digests.
         digests = self._digests.with_next_register(register, decision.approved_ids)
-        held_changes = [_with_notes(change, builder) for change in decision.held]
-        held_changes = [self._with_list_note(change, builder) for change in held_changes]
-        held_changes = [
-            dashboard_rules.with_outage_note(change, builder) for change in held_changes
-        ]
-        if any(change.closes for change in held_changes):
-            from pic.planning.guard.rename_advice import advise_renames  # noqa: PLC0415 - keeps the watcher small
-
-            held_changes = advise_renames(held_changes, request, self._desired, builder)
-        if request.settings.auto_approve is AutoApprove.EXPLICIT:
-            held_changes = list(map(with_objection_sentence, held_changes))
-            held_changes = self._edits.advise_empty_rules(held_changes)
-        for change in held_changes:
-            notices.put(_make_hold_notice(change))
+        reported = self._report_holds(decision, builder, digests) if decision.held else {}
         widened_hosts.report_unapproved(
             request, decision.of_hosts.unapproved_widenings, resources, notices
         )
         widened_hosts.report_auto_approved(decision.of_hosts.auto_approved, resources, notices)
         if self._shared_host_guard:
             self._shared_host_guard.warn_of_exposures(resources, digests)
-        reported = _list_held_for_reports(held_changes, digests, decision.stuck_moves)
         planned = self._hosts.planned
         judged = Plan(
             resources=tuple(resources[host] for host in sorted(resources)),
             records=tuple(builder.records[name] for name in sorted(builder.records)),
-            held=tuple(sorted(reported, key=lambda change: (change.host, change.verdict))),
+            held=tuple(sorted(reported.values(), key=lambda held: (held.host, held.verdict))),
             register=register,
             no_host_survives=decision.of_hosts.nothing_survives and not request.protects_only,
             no_record_survives=decision.of_records.nothing_survives and not request.protects_only,
-            next_change=_compute_next_change_time(request, held_changes),
+            next_change=_compute_next_change_time(request, decision.held),
             # The access that the sources ask for, for each host with a held change.
             asked={
                 host: planned[host].spec.access
-                for host in planned.keys() & collect_subject_ids(held_changes)
+                for host in planned.keys() & collect_subject_ids(decision.held)
             },
             # The same changes, with the digests that earlier releases printed for them.
             held_earlier=tuple(
-                _convert_to_held(change, digest)
-                for change in held_changes
+                replace(held, digest=digest, together_with=(), once_blocked=None)
+                for change, held in reported.items()
                 for digest in digests.compute_earlier_formats(change)
             ),
             at_stake=frozenset(decision.deletions.at_stake),
@@ -547,13 +524,61 @@ class _Guard:
         self._approvals.report_unused(judged, notices)
         return judged
 
-    def _with_list_note(self, held: GuardedChange, builder: PlanBuilder) -> GuardedChange:
-        """Return a held change. Its reason says if only the hold spares the host a block."""
-        name = held.subject.id
-        declared = builder.resources.get(name)
-        if name in self._desired.list_blocks and declared and not declared.spec.policy.blocked:
-            return replace(held, reason=held.reason + _ENDS_IN_BLOCK)
-        return held
+    def _report_holds(
+        self, decision: _Decision, builder: PlanBuilder, digests: Digests
+    ) -> dict[GuardedChange, Held]:
+        """Log a notice for each held change, and return each in the form that reports show."""
+        from pic.planning.guard.hold_texts.held import make_held, make_hold_notice  # noqa: PLC0415 - keeps the watcher small
+
+        by_host = joint_changes.group_by_host(decision.held)
+        reported = {}
+        for change, circumstances in self._find_circumstances(decision, builder).items():
+            of_host = by_host.get(change.subject.id, [])
+            together_with = _list_joint_digests(change, of_host, digests, decision.stuck_moves)
+            held = make_held(change, circumstances, digests.compute_digest(change), together_with)
+            self._notices.put(make_hold_notice(change, held))
+            reported[change] = held
+        return reported
+
+    def _find_circumstances(
+        self, decision: _Decision, builder: PlanBuilder
+    ) -> dict[GuardedChange, HoldCircumstances]:
+        """Return what becomes of the subject of each held change, and which advice applies."""
+        new_names = self._find_new_names(decision.held, builder)
+        all_new_names = {name for names in new_names.values() for name in names}
+        is_auto_approval_on = self._request.settings.auto_approve is AutoApprove.EXPLICIT
+        passing_with_empty_rules = set()
+        if is_auto_approval_on:
+            passing_with_empty_rules = self._edits.select_passing_with_empty_rules(decision.held)
+        circumstances = {}
+        for change in decision.held:
+            name = change.subject.id
+            resource = builder.resources.get(name)
+            withheld = builder.withheld.get(name)
+            is_unblocked = resource is not None and not resource.spec.policy.blocked
+            circumstances[change] = HoldCircumstances(
+                is_declared=resource is not None or name in builder.records,
+                withheld_for=withheld.cause if withheld else None,
+                needs_joint_approval=change in decision.stopped,
+                ends_in_list_block=is_unblocked and name in self._desired.list_blocks,
+                admits_nobody=dashboard_rules.admits_nobody_meanwhile(change, builder),
+                new_names=new_names.get(name, ()),
+                may_be_rename=name in all_new_names,
+                is_auto_approval_on=is_auto_approval_on,
+                passes_with_empty_rules=change in passing_with_empty_rules,
+            )
+        return circumstances
+
+    def _find_new_names(
+        self, held: Sequence[GuardedChange], builder: PlanBuilder
+    ) -> Mapping[str, tuple[str, ...]]:
+        """Return the waiting names to which each closed host may have been renamed."""
+        closed = [change.subject for change in held if isinstance(change, kinds.ClosingDeletion)]
+        if not closed:
+            return {}
+        from pic.planning.guard.rename_advice import find_new_names  # noqa: PLC0415 - keeps the watcher small
+
+        return find_new_names(closed, self._request, self._desired, builder)
 
 
 def _with_renamed_hosts(
@@ -592,82 +617,23 @@ def _make_shared_host_guard(
     return SharedHostGuard(request, hosts, desired, notices)
 
 
-def _list_held_for_reports(
-    held: Sequence[GuardedChange], digests: Digests, stuck_moves: Mapping[str, str]
-) -> Iterator[Held]:
-    """Yield each held change with its digest, in the form that reports show.
+def _list_joint_digests(
+    change: GuardedChange,
+    of_host: Sequence[GuardedChange],
+    digests: Digests,
+    stuck_moves: Mapping[str, str],
+) -> tuple[str, ...]:
+    """Return the digests that the user must also give if a change cannot be deployed alone.
 
-    If a change cannot be deployed alone, `together_with` has the digests that the user must also
-    give: those of the host's other held changes, and that of its offered move in `stuck_moves`.
+    They are those of the other held changes in `of_host`, and that of the host's offered move.
     """
-    by_host = joint_changes.group_by_host(held)
-    for change in held:
-        host = change.subject.id
-        of_host = by_host.get(host, [])
-        together_with = []
-        if host in stuck_moves or not joint_changes.can_pass(change, of_host):
-            together_with = [
-                digests.compute_digest(other) for other in of_host if other is not change
-            ]
-        if host in stuck_moves:
-            together_with.append(stuck_moves[host])
-        yield replace(
-            _convert_to_held(change, digests.compute_digest(change)),
-            together_with=tuple(together_with),
-        )
-
-
-def _convert_to_held(change: GuardedChange, digest: str) -> Held:
-    """Return a held change in the form that the plan and the reports have.
-
-    `meanwhile` describes the state of the subject during the hold. `opens` is true if the
-    change would make the host public.
-    """
-    old, new = change.difference
-    return Held(
-        host=change.subject.id,
-        verdict=change.verdict,
-        namespace=change.subject.entry.namespace,
-        old=old,
-        new=new,
-        reason=change.reason,
-        digest=digest,
-        meanwhile=change.meanwhile,
-        is_withheld=change.is_withheld,
-        opens=change.opens,
-        member_lists=change.member_lists,
-        only_drops_paths=change.only_drops_paths,
-        may_be_rename=change.may_be_rename,
-    )
-
-
-def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
-    """Return a held change, with notes on the state of its subject in the meantime.
-
-    The reason says if the host is blocked or unpublished, except for the verdict `SHARED`, which is
-    about the routes of a proxy. `meanwhile` says if the subject is removed for now, because its old
-    owner no longer asks for it, as in "is removed, and stays reserved for shop (login)".
-    """
-    name = change.subject.id
-    live = change.subject.live
-    # The held deletion of a closed host has its `meanwhile` already.
-    if change.closes:
-        return change
-    withheld = builder.withheld.get(name)
-    if withheld and withheld.why and change.verdict is not Verdict.SHARED:
-        outcome = TO_BE_BLOCKED if name in builder.resources else "is not published"
-        note = f"{withheld.why}, so the host {outcome} until you approve"
-        change = replace(change, reason=f"{change.reason}. {note}", is_withheld=True)
-    elif withheld and not withheld.why and name in builder.resources:
-        change = replace(change, meanwhile=TO_BE_KEPT_BLOCKED)
-    is_declared = name in builder.resources or name in builder.records
-    if is_declared or not change.is_given_up:
-        return change
-    outcome = "is removed" if live else "is not published"
-    if isinstance(live, LiveResource):
-        # Each target has its own text for a removed host.
-        outcome = live.kind.removed
-    return replace(change, meanwhile=f"{outcome}, and stays reserved for {change.difference[0]}")
+    host = change.subject.id
+    if host not in stuck_moves and joint_changes.can_pass(change, of_host):
+        return ()
+    needed = [digests.compute_digest(other) for other in of_host if other is not change]
+    if host in stuck_moves:
+        needed.append(stuck_moves[host])
+    return tuple(needed)
 
 
 def _keep_unmoved_hosts(
@@ -692,41 +658,6 @@ def _keep_unmoved_hosts(
         if live_objects := inventory.get_own_objects(host):
             kept[host] = make_live_form(live_objects[0])
     return kept
-
-
-def _make_hold_notice(change: GuardedChange) -> Notice:
-    """Return the notice that tells the owner of a source about a held change.
-
-    It reads like "a.example.com stays in shop (login): REASON. The change is held until you approve
-    it".
-    """
-    name = change.subject.id
-    old = change.difference[0]
-    outcome = f"{_choose_notice_verb(change)} {old}"
-    if change.verdict is Verdict.SHARED and old == "blocked":
-        outcome = TO_BE_KEPT_BLOCKED
-    message = f"{name} {outcome}: {change.reason}. The change is held until you approve it"
-    if change.closes:
-        message = f"{name} {change.meanwhile}: {change.reason}"
-    elif change.is_withheld:
-        message = f"the change to {name} is held: {change.reason}"
-    reason = Reason.LEFT_OUTSIDE if change.verdict is Verdict.OUTSIDE else Reason.HELD
-    return Notice(reason, change.subject.about, message, name)
-
-
-def _choose_notice_verb(change: GuardedChange) -> str:
-    """Return the words between the subject and its old value in the notice of a held change."""
-    if change.verdict is Verdict.WEAKENED:
-        return "keeps its"
-    # The old value of these verdicts is a state, as in "stays unpublished".
-    if change.verdict in (Verdict.SHADOWING, Verdict.SHARED):
-        return "stays"
-    if change.is_given_up or change.subject.live is None:
-        return "is reserved for"
-    is_address = isinstance(change.subject, RecordSubject) and change.verdict is not Verdict.MOVED
-    if is_address or change.verdict is Verdict.RETARGETED:
-        return "stays at"
-    return "stays in"
 
 
 def _compute_next_change_time(request: PlanRequest, held: Sequence[GuardedChange]) -> str:

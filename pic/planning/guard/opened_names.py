@@ -15,14 +15,15 @@ from typing import TYPE_CHECKING
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.register import Barrier
 from pic.planning.desired import Desired
+from pic.planning.guard import kinds
 from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
 from pic.planning.guard.objections import (
     PlainObjection,
 )
 from pic.planning.guard.openness import Openness, measure_openness
 from pic.planning.guard.subject_indexes import HostSubjects
-from pic.planning.guard.subjects import GuardedChange, HostSubject, collect_subject_ids
-from pic.planning.guard.widened_hosts import describe_bypass
+from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
 from pic.planning.ownership.plan_request import PlanRequest
 
@@ -51,14 +52,14 @@ class OpenedNames:
 
         return SecondNames(self._request, self._desired)
 
-    def with_objection(self, widening: GuardedChange) -> GuardedChange:
+    def with_objection(self, widening: kinds.AccessChange) -> kinds.AccessChange:
         """Return a widening, which no setting approves if it opens a second name."""
         bypass = self._find_bypass(widening.subject.id)
         if bypass is None:
             return widening
         return replace(
             widening,
-            reason=f"{widening.reason}. Besides, {describe_bypass(*bypass)}",
+            bypass=bypass,
             objection=widening.objection or PlainObjection.SECOND_NAME,
             ignores_limit=True,
         )

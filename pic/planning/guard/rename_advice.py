@@ -1,51 +1,28 @@
-"""Tells the owner of a closed host how to keep its resource under a new name that still waits."""
+"""Finds the waiting names under which the owner of a closed host could keep its resource."""
 
 from collections.abc import Sequence
-from dataclasses import replace
 
 from pic.model.notices import Ref
 from pic.planning.desired import Desired
 from pic.planning.guard.holds import PlanBuilder
-from pic.planning.guard.subjects import GuardedChange, Subject
+from pic.planning.guard.subjects import Subject
 from pic.planning.ownership.plan_request import PlanRequest
 
 
-def advise_renames(
-    held: Sequence[GuardedChange], request: PlanRequest, desired: Desired, builder: PlanBuilder
-) -> list[GuardedChange]:
-    """Return the held changes, with advice on a rename at a closed host and at its new name."""
+def find_new_names(
+    closed: Sequence[Subject], request: PlanRequest, desired: Desired, builder: PlanBuilder
+) -> dict[str, tuple[str, ...]]:
+    """Return the names to which each closed host may have been renamed, by host."""
     waiting = _find_waiting_names(request, desired, builder)
-    advice = {}
-    all_new_names = set[str]()
-    closed = [change.subject for change in held if change.closes]
+    new_names = {}
     closed_sources = set(map(_find_source, closed))
     for host in closed:
         # A name that the source of another closed host asks for is the new name of that host.
         other_sources = closed_sources - {_find_source(host)}
         candidates = [(name, source) for name, source in waiting if source not in other_sources]
-        new_names = _guess_new_names(host, candidates, request)
-        if host.planned is not None or not new_names:
-            continue
-        new_name = new_names[0] if len(new_names) == 1 else "the new name"
-        advice[host.id] = (
-            f". To rename it and lose nothing, change its domain to {new_name} in Pangolin's"
-            " dashboard, which needs no approval"
-        )
-        all_new_names.update(new_names)
-        # An approval would create the new host, and pic never merges two resources.
-        advice |= dict.fromkeys(
-            new_names,
-            ". If this is the new name of a closed host, do not approve. Change that host's domain"
-            " in Pangolin's dashboard instead",
-        )
-    return [
-        replace(
-            change,
-            reason=change.reason + advice.get(change.subject.id, ""),
-            may_be_rename=change.subject.id in all_new_names,
-        )
-        for change in held
-    ]
+        if host.planned is None:
+            new_names[host.id] = tuple(_guess_new_names(host, candidates, request))
+    return new_names
 
 
 def _find_waiting_names(

@@ -8,16 +8,14 @@ has the one host that no approval publishes.
 from collections.abc import Collection, Iterator
 
 from pic.model import servers
-from pic.model.notices import Verdict
+from pic.model.plan import Record, Resource
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.servers import Server
+from pic.planning.guard import kinds
+from pic.planning.guard.kinds import GuardedChange
 from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
-from pic.planning.guard.subjects import GuardedChange, HostSubject, RecordSubject
-from pic.planning.hosts import protections
+from pic.planning.guard.subjects import HostSubject, RecordSubject
 from pic.planning.ownership.plan_request import PlanRequest
-
-# The old value of such a change. Digests contain this text: keep it.
-_OLD_VALUE = "unpublished"
 
 
 def find_shadowing_changes(
@@ -35,20 +33,16 @@ def find_shadowing_changes(
     servers_by_name = index_servers_by_name(request)
     if not servers_by_name:
         return
-    new_subjects: Iterator[tuple[HostSubject | RecordSubject, str, str]]
+    new_subjects: Iterator[tuple[HostSubject | RecordSubject, Resource | Record]]
     if isinstance(subjects, HostSubjects):
         new_subjects = _find_new_hosts(subjects)
     else:
         new_subjects = _find_new_records(request, subjects)
-    for subject, new_state, source in new_subjects:
+    for subject, planned in new_subjects:
         # The id of a record is its host with a suffix, such as `/A`.
         server = servers_by_name.get(servers.make_key(subject.id.partition("/")[0]))
         if server and subject.id not in moving:
-            reason = (
-                f"{source} asks for the name of {server.label}, so it could receive pic's requests"
-                " and credentials"
-            )
-            yield GuardedChange(Verdict.SHADOWING, subject, (_OLD_VALUE, new_state), reason)
+            yield kinds.ServerNameUse(subject=subject, planned=planned, server=server)
 
 
 def index_servers_by_name(request: PlanRequest) -> dict[str, Server]:
@@ -66,11 +60,11 @@ def index_servers_by_name(request: PlanRequest) -> dict[str, Server]:
     return {**servers_by_name, **request.snapshot.servers}
 
 
-def _find_new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
-    """Yield each host that is new for its namespace, its new state, and its source.
+def _find_new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, Resource]]:
+    """Yield each host that is new for its namespace, with its planned form.
 
-    The state is a text such as `shop (login)`. A host is not new if it is live, is registered for
-    the same namespace, or takes over an existing object.
+    A host is not new if it is live, is registered for the same namespace, or takes over an existing
+    object.
     """
     for host, planned in hosts.planned.items():
         known = hosts.known.get(host)
@@ -79,19 +73,13 @@ def _find_new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str
             subject = known or HostSubject(
                 host, HostEntry(host, *planned.key), live=None, planned=planned
             )
-            new_state = (
-                f"{planned.namespace} ({protections.format_digest_token(planned.spec.policy)})"
-            )
-            yield subject, new_state, planned.owners[0].about.title
+            yield subject, planned
 
 
 def _find_new_records(
     request: PlanRequest, records: RecordSubjects
-) -> Iterator[tuple[RecordSubject, str, str]]:
-    """Yield each record that is new for its namespace, its new state, and its source.
-
-    The state is a text such as `shop (10.0.0.1)`.
-    """
+) -> Iterator[tuple[RecordSubject, Record]]:
+    """Yield each record that is new for its namespace, with its planned form."""
     # This goes by `planned`, because `records.known` is empty if Pi-hole did not answer. The
     # deployment may still reach Pi-hole, and create the record.
     for name, planned in records.planned.items():
@@ -103,4 +91,4 @@ def _find_new_records(
             if entry is None:
                 entry = RecordEntry(name, ip="", namespace=owner.namespace)
             subject = RecordSubject(name, entry, live=None, planned=planned)
-            yield subject, f"{owner.namespace} ({planned.ip})", owner.about.title
+            yield subject, planned

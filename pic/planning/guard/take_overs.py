@@ -11,13 +11,12 @@ a take-over waits as a whole, so its resource stays as foreign as it was.
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from pic.core import wording
 from pic.model.access_control.policy import Part
-from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.model.reach import PathRoute
+from pic.planning.guard import kinds
+from pic.planning.guard.kinds import GuardedChange
 from pic.planning.guard.subject_indexes import HostSubjects
-from pic.planning.guard.subjects import GuardedChange
 from pic.planning.hosts import cluster_addresses, effective_access, reached
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
@@ -30,7 +29,7 @@ def with_reach_changes(
     """Return `changes`, plus a change to hold for each take-over that alters a host's reach.
 
     Such a take-over drops a path, or sends strangers to a new path or backend. Its change replaces
-    all others of its host, and has their reasons. The register, pic's memory, has no entry for a
+    all others of its host, and includes them. The register, pic's memory, has no entry for a
     resource that is not taken over, so it could not keep the approval of only some of them.
     """
     snapshot = request.snapshot
@@ -47,65 +46,36 @@ def with_reach_changes(
         detail = snapshot.published.get_detail(live.pangolin_id)
         virtual_host = virtual_hosts.find_virtual_host(planned)
         routes = reached.compare_routes(detail, planned, snapshot, virtual_host, cluster_sites)
-        gained = _format_routes(routes.gained, planned) if _admits_strangers(planned, live) else ""
-        dropped = _format_routes(routes.dropped, planned)
+        gained = _collect_paths(routes.gained if _admits_strangers(planned, live) else (), planned)
+        dropped = _collect_paths(routes.dropped, planned)
         if not gained and not dropped:
             continue
-        new_backends = f"{gained} without {dropped}".strip() if dropped else gained
-        reason = _describe_hold_reason(gained, dropped, is_read=detail is not None)
         # The old backends may only seem to differ, because pic does not know that their site
         # resolves the cluster's names. So compare again, as if every site did.
         every_site = [site.id for site in snapshot.published.sites]
         if_all_resolve = reached.compare_routes(detail, planned, snapshot, virtual_host, every_site)
-        if not if_all_resolve.gained and not if_all_resolve.dropped:
-            reason += (
-                ". Its targets lead there already if their site resolves the cluster's names, which"
-                f" {wording.name_setting('clusterSites')} can say"
-            )
-        # The held change has no other row, and its approval deploys the take-over at once.
-        if planned.losses:
-            reason += f". The host would lose {', '.join(planned.losses)}"
         others = [change for change in found if change.subject.id == host.id]
         found = [change for change in found if change.subject.id != host.id]
-        new_values = (new_backends, *(change.difference[1] for change in others))
-        hashed_values = (new_backends, *(change.digest_difference[1] for change in others))
         found.append(
-            GuardedChange(
-                verdict=Verdict.WEAKENED,
+            kinds.ResourceTakeOver(
                 subject=host,
-                difference=("backends", "; ".join(new_values)),
-                hashed_difference=("backends", "; ".join(hashed_values)),
-                reason=". Besides, ".join((reason, *(change.reason for change in others))),
-                tokens=tuple(token for change in others for token in change.tokens),
-                cause="".join(change.cause for change in others),
-                meanwhile="is not taken over, and stays as it is",
-                opens=any(change.opens for change in others),
-                is_take_over=True,
-                only_drops_paths=not gained and not others,
+                planned=planned,
+                gained=gained,
+                dropped=dropped,
+                is_read=detail is not None,
+                may_be_same=not if_all_resolve.gained and not if_all_resolve.dropped,
+                included=others,
             )
         )
     return found
 
 
-def _describe_hold_reason(gained: str, dropped: str, *, is_read: bool) -> str:
-    """Return why a take-over waits. `is_read` says whether pic has read the old backends."""
-    if not is_read:
-        return f"pic could not read the old targets, and the take-over would send {gained}"
-    effects = []
-    if gained:
-        effects.append(f"newly send {gained}")
-    if dropped:
-        effects.append(f"drop the path {dropped}")
-    return f"the take-over would {', and '.join(effects)}"
-
-
-def _format_routes(routes: Iterable[PathRoute], planned: Resource) -> str:
-    """Return routes as a reason names them, such as `/api to web.shop:80`."""
-    named = {
-        f"{planned.host if planned.port else route.match.path} to {route.backend}"
+def _collect_paths(routes: Iterable[PathRoute], planned: Resource) -> frozenset[kinds.RoutedPath]:
+    """Return the path and the backend of each route. A port has its name in place of a path."""
+    return frozenset(
+        kinds.RoutedPath(planned.host if planned.port else route.match.path, route.backend)
         for route in routes
-    }
-    return ", ".join(sorted(named))
+    )
 
 
 def _admits_strangers(planned: Resource, live: LiveResource) -> bool:

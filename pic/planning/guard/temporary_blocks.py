@@ -17,13 +17,16 @@ from pic.model.notices import NO_STOP, Notice, Problem, Reason
 from pic.model.plan import Resource
 from pic.planning import block_texts
 from pic.planning.desired import Desired, ProtectionRequest
+from pic.planning.guard import kinds
 from pic.planning.guard.holds import Hold, PlanBuilder
+from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
 from pic.planning.guard.protectors import Protectors
 from pic.planning.guard.subject_indexes import HostSubjects
-from pic.planning.guard.subjects import GuardedChange, HostSubject, collect_subject_ids
+from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.protection_requests import find_request
 from pic.planning.notice_log import NoticeLog
+from pic.planning.ownership.next_register import WithheldFor
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import credentials, selection
 from pic.planning.sources.annotations import IngressOptions
@@ -49,7 +52,7 @@ class TemporaryBlocks:
         self._planned = {resource.host: resource for resource in desired.resources}
         self._held_hosts = collect_subject_ids(held)
         self._hosts_losing_login = collect_subject_ids(
-            change for change in held if Part.SSO in change.parts
+            change for change in held if Part.SSO in kinds.get_held_parts(change)
         )
 
     def add_blocks(self, hosts: HostSubjects, admitting_nobody: Collection[str]) -> None:
@@ -183,7 +186,7 @@ class TemporaryBlocks:
         """Block an open host, and say why: in its held change if that is the cause."""
         is_held = host.id in self._held_hosts
         if planned and is_held and request.is_met_by(_predict_unblocked_access(planned, host)):
-            self._withhold_host(host, "Without this change everyone would get in")
+            self._withhold_host(host, WithheldFor.HELD_PROTECTION)
         else:
             self._withhold_host(host)
             self._warn_of_missing_protection(host, request)
@@ -193,26 +196,28 @@ class TemporaryBlocks:
         if policy.has_login or not (is_open(policy) or host.entry.withheld):
             return
         if host.id in self._hosts_losing_login:
-            why = "There is no login to keep"
+            why = WithheldFor.MISSING_LOGIN
             if host.live and host.live.policy.unseen_login:
-                why = "pic cannot see the login from the dashboard, and assumes that there is none"
+                why = WithheldFor.UNSEEN_LOGIN
             self._withhold_host(host, why)
         else:
             cause = f"it was deployed with {PREFIX}{REQUIRE_LOGIN}, and has no login"
             self._withhold_host(host)
             self._warn_of_missing_protection(host, ProtectionRequest(host.about, cause))
 
-    def _withhold_host(self, host: HostSubject, why_held: str = "") -> None:
+    def _withhold_host(
+        self, host: HostSubject, cause: WithheldFor = WithheldFor.OTHER_CAUSE
+    ) -> None:
         """Block a host, or leave it unpublished if it is not live.
 
-        `why_held` explains the block in the host's held changes, if their approval would end it.
+        `cause` explains the block in the host's held changes, if their approval would end it.
         """
         builder = self._builder
         if host.id in builder.withheld or not self._request.snapshot.schema.protection:
             return
         access = effective_access.compute_policy_after(builder.resources[host.id], host.current)
         builder.block_host(host, host.id, replace(access, blocked=False))
-        withheld = replace(builder.withheld[host.id], why=why_held)
+        withheld = replace(builder.withheld[host.id], cause=cause)
         builder.set_host(host.id, Hold(withheld.resource if host.current else None, withheld))
 
     def _warn_of_missing_protection(self, host: HostSubject, request: ProtectionRequest) -> None:

@@ -2,42 +2,29 @@
 
 Most verdicts have a limit in the settings. If a run exceeds a limit, all its changes with that
 verdict are held.
-
-A widening has the verdict `WEAKENED`. A change that would take a credential from a Secret of
-another namespace has the verdict `MOVED`, but moves no host.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
+from typing import TypeVar
 
-from pic.core import wording
-from pic.model.access_control.policy import OPEN, Part
+from pic.model.access_control.policy import OPEN
 from pic.model.access_control.widening import find_widenings
-from pic.model.host_kinds import HostKind
-from pic.model.notices import Verdict
 from pic.model.plan import LiveRecord, LiveResource, Plan, Record
 from pic.planning.changes import compute_changes
-from pic.planning.desired import Desired
-from pic.planning.guard import hold_marks, removals, server_names, widened_hosts
+from pic.planning.desired import Cause, Desired
+from pic.planning.guard import hold_marks, kinds, removals, server_names, widened_hosts
+from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
+from pic.planning.guard.planned_moves import find_host_move, find_record_move
 from pic.planning.guard.removals import Removal
 from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects, is_outside_namespaces
-from pic.planning.guard.subjects import (
-    Difference,
-    GuardedChange,
-    HostSubject,
-    Subject,
-    collect_subject_ids,
-)
+from pic.planning.guard.subjects import RecordSubject, Subject
 from pic.planning.hosts import api_host
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import AutoApprove, Tenants
 from pic.settings.ports import allows
 
-_AWAITED = (
-    "nothing asks for it, but its source may still arrive, because the cluster was rebuilt or pic"
-    " has lost its register"
-)
-_ALL_RECORDS = "the run would remove all DNS records"
+_ChangeT = TypeVar("_ChangeT", bound=GuardedChange)
 
 
 class Verdicts:
@@ -63,7 +50,7 @@ class Verdicts:
         subjects: HostSubjects | RecordSubjects,
         desired: Desired,
         approved_moves: Collection[str],
-        with_objections: Callable[[list[GuardedChange]], list[GuardedChange]],
+        with_objections: Callable[[list[kinds.AccessChange]], list[kinds.AccessChange]],
         *,
         hosts_survive: bool = False,
         is_withdrawn: bool = False,
@@ -73,12 +60,10 @@ class Verdicts:
         self._desired = desired
         self._subjects = subjects
         self._limits = request.memory.limits
-        self._moves = self._select_held_by_limit(
-            self._find_moves(), self._limits.max_moves, "maxMoves"
-        )
+        self._moves = self._select_held_by_limit(self._find_moves(), self._limits.max_moves)
 
         # A subject that its owner has given up is removed while its move waits for an approval.
-        given_up = collect_subject_ids(move for move in self._moves if move.is_given_up)
+        given_up = collect_subject_ids(filter(kinds.is_given_up, self._moves))
         staying = subjects.planned.keys() - given_up.difference(approved_moves)
         self.removed: list[Subject] = list(subjects.find_removed(staying))
         self._hosts_survive = hosts_survive
@@ -88,16 +73,16 @@ class Verdicts:
             # Release 0.5.0 refused such a run. Its digest brings that refusal back, and lifts it.
             self.nothing_survives = self._has_digest_of_refusal()
         self.any_stays = bool(subjects.live_ids and staying) and not self.nothing_survives
-        self.unapproved_widenings: list[GuardedChange] = []
-        self.auto_approved: list[GuardedChange] = []
+        self.unapproved_widenings: list[kinds.AccessChange] = []
+        self.auto_approved: list[kinds.AccessChange] = []
         max_retargeted = self._limits.compute_max_retargeted(subjects.count)
-        self.changes = [
+        self.changes: list[GuardedChange] = [
             *self._moves,
             *server_names.find_shadowing_changes(
                 request, subjects, collect_subject_ids(self._moves)
             ),
             *self._judge_widenings(),
-            *self._select_held_by_limit(self._find_retargets(), max_retargeted, "maxRetargeted"),
+            *self._select_held_by_limit(self._find_retargets(), max_retargeted),
             *self._find_awaited_removals(),
         ]
         # A run that removes everything is refused as a whole, so it holds no single removal.
@@ -173,8 +158,7 @@ class Verdicts:
         """
         for subject in self.removed:
             if subject.is_awaited and not self.is_exempt(subject):
-                change = make_removal(Verdict.REMOVED, subject, _AWAITED)
-                yield replace(change, meanwhile="stays as it is")
+                yield kinds.AwaitedRemoval(subject=subject)
 
     def is_exempt(self, subject: Subject) -> bool:
         """Say whether a removal is exempt from the limits, which is so in these cases.
@@ -227,23 +211,19 @@ class Verdicts:
     def _find_moves(self) -> Iterator[GuardedChange]:
         """Yield each move of a subject, its tunnel or its Secret to another namespace."""
         for subject in self._subjects.known.values():
-            if move := subject.find_planned_move():
-                yield from self._judge_move(move)
-            elif tunnels := subject.find_tunnel_move():
-                reason = "the new tunnel is in another namespace"
-                yield GuardedChange(
-                    verdict=Verdict.MOVED,
-                    subject=subject,
-                    difference=tunnels,
-                    reason=reason,
-                    meanwhile=f"stays with {tunnels[0]}",
-                )
-            if not isinstance(subject, HostSubject):
+            if isinstance(subject, RecordSubject):
+                if record_move := find_record_move(subject):
+                    yield from self._judge_move(record_move)
                 continue
+            if host_move := find_host_move(subject):
+                yield from self._judge_move(host_move)
+            elif tunnels := subject.find_tunnel_move():
+                old, new = tunnels
+                yield kinds.TunnelMove(subject=subject, old_tunnel=old, new_tunnel=new)
             if secrets := subject.find_foreign_secrets():
-                yield _make_foreign_secrets_change(subject, secrets)
+                yield kinds.ForeignSecrets(subject=subject, secrets=secrets)
 
-    def _judge_move(self, move: GuardedChange) -> Iterator[GuardedChange]:
+    def _judge_move(self, move: kinds.OwnerChange) -> Iterator[GuardedChange]:
         """Yield the move of a subject, unless `pic:hostPolicy` alone decides it."""
         subject = move.subject
         settings = self._request.settings
@@ -257,19 +237,10 @@ class Verdicts:
             yield replace(move, ignores_limit=True, is_given_up=self._is_closed_port(subject))
         # `pic:hostPolicy` does not cover ports.
         elif settings.host_policy is None or subject.port:
-            yield self._with_reservation(move)
+            is_given_up = self._subjects.is_given_up(subject.id)
+            yield replace(move, is_only_reserved=subject.live is None, is_given_up=is_given_up)
 
-    def _with_reservation(self, move: GuardedChange) -> GuardedChange:
-        """Return a move that also says whether its old owner has given the subject up.
-
-        If the subject is not live, the reason begins by saying that its name is still reserved.
-        """
-        reason = move.reason
-        if not move.subject.live:
-            reason = f"the name is still reserved, and {reason}"
-        return replace(move, reason=reason, is_given_up=self._subjects.is_given_up(move.subject.id))
-
-    def _judge_widenings(self) -> list[GuardedChange]:
+    def _judge_widenings(self) -> list[kinds.AccessChange]:
         """Return the widenings to hold, and note which setting lets each of the others through.
 
         DNS records have no access, so for them the result is empty.
@@ -277,11 +248,8 @@ class Verdicts:
         hosts = self._subjects
         if not isinstance(hosts, HostSubjects):
             return []
-        # These hosts themselves move, unlike those with only a new tunnel or a foreign credential.
         moving = collect_subject_ids(
-            move
-            for move in self._moves
-            if move.subject.find_planned_move() and not move.credentials_from_other_namespace
+            move for move in self._moves if isinstance(move, kinds.HostMove)
         )
         changes = list(
             widened_hosts.find_widening_changes(self._request, hosts, moving, self._desired)
@@ -290,37 +258,28 @@ class Verdicts:
             return []
         changes = self._with_objections(changes)
         if self._request.settings.auto_approve is AutoApprove.EXPLICIT:
-            self.auto_approved = [change for change in changes if not change.objection]
-            changes = [change for change in changes if change.objection]
+            self.auto_approved = [change for change in changes if change.objection is None]
+            changes = [change for change in changes if change.objection is not None]
         # The limit is a share of the protected hosts: those that the policy without any protection,
         # `OPEN`, would widen.
         protected_count = sum(
             bool(find_widenings(entry.policy, OPEN)) for entry in hosts.entries if not entry.gone
         )
         held = self._select_held_by_limit(
-            changes, self._limits.compute_max_weakened(protected_count), "maxWeakened"
+            changes, self._limits.compute_max_weakened(protected_count)
         )
         # The approval of a move also covers the host's access in the new namespace.
         held_or_approved = collect_subject_ids(held) | self._desired.approved_moves.keys()
         self.unapproved_widenings = [
             change for change in changes if change.subject.id not in held_or_approved
         ]
-        hint = (
-            f"With {wording.name_setting('autoApprove')} set to explicit,"
-            " pic would deploy this edit"
-        )
-        return [
-            change if change.objection else replace(change, reason=f"{change.reason}. {hint}")
-            for change in held
-        ]
+        return [replace(change, lacks_auto_approval=change.objection is None) for change in held]
 
-    def _select_held_by_limit(
-        self, changes: Iterable[GuardedChange], limit: float, setting: str
-    ) -> list[GuardedChange]:
+    def _select_held_by_limit(self, changes: Iterable[_ChangeT], limit: float) -> list[_ChangeT]:
         """Return the changes to hold, which are all of them if there are more than `limit`.
 
         Within the limit, a change is held only if it always needs an approval (`ignores_limit`), or
-        if an earlier run has held it (`is_marked`). `setting` is the name of the limit.
+        if an earlier run has held it (`is_marked`).
         """
         listed = list(changes)
         if len(listed) > limit:
@@ -330,49 +289,33 @@ class Verdicts:
             if change.ignores_limit:
                 held.append(change)
             elif hold_marks.is_marked(change, self._request.memory):
-                reason = self._describe_earlier_hold(
-                    change, f"the limit ({wording.name_setting(setting)})"
-                )
-                # The usual reason for a new backend is only that the run exceeds the limit.
-                if change.verdict is not Verdict.RETARGETED:
-                    reason = f"{change.reason}. Besides, {reason}"
-                held.append(replace(change, reason=reason))
+                held.append(replace(change, was_held_earlier=True))
         return held
-
-    def _describe_earlier_hold(self, change: GuardedChange, limit: str) -> str:
-        """Return the reason for a change that is held only because an earlier run has held it.
-
-        `limit` is a text such as "the limit (pic:maxMoves)".
-        """
-        waiting = "waiting will not release it"
-        # A name that its owner has given up is free for any namespace once its reservation ends.
-        if change.is_given_up:
-            waiting += f" before the reservation ends ({wording.name_setting('moveAfter')})"
-        what = "the removal" if change.verdict is Verdict.REMOVED else "this edit"
-        if change.verdict is Verdict.REMOVED and self._hosts_survive:
-            # The mark of a DNS record does not say which of the two has held it.
-            limit += " or would have removed all records"
-        return f"{what} was part of an earlier change that exceeded {limit}, and {waiting}"
 
     def _find_retargets(self) -> Iterator[GuardedChange]:
         """Yield a change for each host that would lose a backend or a site of its tunnel.
 
         For DNS records, it yields a change for each record that would get another address.
         """
-        # Skip a subject that moves to another namespace, since that approval covers its backends. A
-        # change with `credentials_from_other_namespace` is only about a Secret, so its approval
-        # covers no backend.
+        # Skip a subject that moves to another namespace, since that approval covers its backends.
+        # The approval of a foreign Secret covers none.
         moving = collect_subject_ids(
-            move for move in self._moves if not move.credentials_from_other_namespace
+            move for move in self._moves if not isinstance(move, kinds.ForeignSecrets)
         )
         moving |= self._desired.approved_moves.keys()
         for subject in self._subjects.known.values():
             # A hold keeps the old backend, which a port that its owner has closed must lose.
             if subject.id in moving or self._is_closed_port(subject):
                 continue
-            if addresses := subject.find_address_change():
-                kind = self._request.settings.capabilities.host_kind
-                yield _make_retarget_change(subject, addresses, kind)
+            if isinstance(subject, RecordSubject):
+                if addresses := subject.find_address_change():
+                    yield kinds.AddressChange(
+                        subject=subject, old_address=addresses[0], new_address=addresses[1]
+                    )
+            elif specs := subject.find_backend_change():
+                old, new = specs
+                host_kind = self._request.settings.capabilities.host_kind
+                yield kinds.BackendChange(subject=subject, old=old, new=new, host_kind=host_kind)
 
     def _find_held_removals(self) -> Iterator[GuardedChange]:
         """Yield the removals to hold, because they are outside `pic:namespaces` or over the limit.
@@ -392,19 +335,18 @@ class Verdicts:
             outside = [
                 namespace
                 for namespace in namespaces
-                if is_outside_namespaces(namespace, self._request.settings)
+                if namespace is not None
+                and is_outside_namespaces(namespace, self._request.settings)
             ]
             if outside:
-                reason = f"{wording.name_setting('namespaces')} does not list {outside[0]}"
-                yield make_removal(Verdict.OUTSIDE, subject, reason)
+                yield kinds.OutsideRemoval(subject=subject, namespace=outside[0])
             elif not self.is_exempt(subject):
                 not_exempt[subject.id] = subject
         if self.removes_all and len(not_exempt) > 1:
-            held = (
-                make_removal(Verdict.REMOVED, record, _ALL_RECORDS)
+            yield from (
+                kinds.RemovalOfAllRecords(subject=record, cause=self._find_cause(record))
                 for record in not_exempt.values()
             )
-            yield from map(self._with_removal_cause, held)
         elif not_exempt:
             yield from self._find_removals_over_limit(not_exempt)
 
@@ -424,7 +366,7 @@ class Verdicts:
         ]
         # An earlier removal stops counting once its subject is planned again (`returning`). That is
         # not so if another namespace asks for the subject, because that move may be held.
-        moving = {subject.id for subject in subjects.known.values() if subject.find_planned_move()}
+        moving = {subject.id for subject in subjects.known.values() if subject.has_planned_move}
         returning = subjects.planned.keys() - moving
         over_limit = removals.find_excess_removals(
             new_removals, subjects.entries, memory, subjects.live_counts, returning
@@ -434,101 +376,25 @@ class Verdicts:
         over_limit_alone = set(
             removals.find_excess_removals(new_removals, not_removed, memory, subjects.live_counts)
         )
-        limit = f"the limit for records ({wording.name_setting('maxRemovals')})"
-        if isinstance(subjects, HostSubjects):
-            settings = (
-                f"{wording.name_setting('maxRemovals')}, {wording.name_setting('removalWindow')}"
-            )
-            limit = f"the limit for hosts ({settings})"
         for new_removal in new_removals:
             subject = to_remove[new_removal.name]
-            change = make_removal(Verdict.REMOVED, subject, f"the removals would exceed {limit}")
-            is_over = new_removal in over_limit
-            is_over_alone = is_over and new_removal in over_limit_alone
-            if hold_marks.is_marked(change, memory) and not is_over_alone:
-                change = replace(change, reason=self._describe_earlier_hold(change, limit))
-            elif is_over:
-                reason = f"{change.reason}. {self._describe_excess(over_limit[new_removal])}"
-                change = replace(change, reason=reason, passes_in_time=not is_over_alone)
-            else:
-                continue
-            yield self._with_removal_cause(change)
+            cause = self._find_cause(subject)
+            excess = over_limit.get(new_removal)
+            is_over_alone = excess is not None and new_removal in over_limit_alone
+            marked = kinds.MarkedRemoval(
+                subject=subject, cause=cause, may_have_been_all=self._hosts_survive
+            )
+            if hold_marks.is_marked(marked, memory) and not is_over_alone:
+                yield marked
+            elif excess is not None:
+                yield kinds.RemovalOverLimit(
+                    subject=subject,
+                    cause=cause,
+                    excess=excess,
+                    is_limit_a_ratio=excess.limit > self._request.settings.max_removals,
+                    passes_in_time=not is_over_alone,
+                )
 
-    def _describe_excess(self, excess: removals.Excess) -> str:
-        """Return the sentences with the numbers of an exceeded limit on removals."""
-        scope = f"namespace {excess.namespace}" if excess.namespace else "the whole stack"
-        limit = str(excess.limit)
-        if excess.limit > self._request.settings.max_removals:
-            limit += f" ({wording.name_setting('maxRemovalRatio')})"
-        return (
-            f"The limit for {scope} is {limit}, and planned and recent removals come to"
-            f" {excess.count}. Preview namespaces in {wording.name_setting('ephemeral')} are exempt"
-        )
-
-    def _with_removal_cause(self, change: GuardedChange) -> GuardedChange:
-        """Return a held removal whose reason begins with its cause, such as a deleted source."""
-        live = change.subject.live
-        cause = self._desired.removal_reasons.get(live.key) if live else None
-        if cause is None:
-            return change
-        but = " But" if cause.text.endswith("?") else ", but"
-        return replace(change, reason=f"{cause.text}{but} {change.reason}")
-
-
-def _make_retarget_change(subject: Subject, addresses: Difference, kind: HostKind) -> GuardedChange:
-    """Return the change by which a host gets other backends, or a DNS record another address.
-
-    `addresses` has the old and the new ones as text. The report of a host adds its tunnels if they
-    change too. Releases up to 0.2.0 hashed only the addresses into a digest. `difference_0_2` keeps
-    those texts, so that an approval from such a release stays valid.
-    """
-    if isinstance(subject, HostSubject):
-        difference = subject.describe_backends_with_tunnels(addresses)
-        problem = f"too many hosts would change their backend or {kind.tunnel}"
-    else:
-        difference = addresses
-        problem = "too many records would change"
-    reason = f"{problem} in one run ({wording.name_setting('maxRetargeted')})"
-    return GuardedChange(
-        verdict=Verdict.RETARGETED,
-        subject=subject,
-        difference=difference,
-        reason=reason,
-        difference_0_2=addresses,
-    )
-
-
-def _make_foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> GuardedChange:
-    """Return the change by which a Secret of another namespace would decide who reaches a host.
-
-    `secrets` has that Secret, as `namespace/name`, for each password, PIN or basic authentication.
-    The change counts as a move, because another namespace gains control of the host.
-    """
-    secret_names = " and ".join(f"Secret {secret}" for secret in sorted(set(secrets.values())))
-    reason = f"a route of another namespace asks that {secret_names} decides who gets in"
-    difference = host.place, secret_names
-    return GuardedChange(
-        verdict=Verdict.MOVED,
-        subject=host,
-        difference=difference,
-        hashed_difference=(host.hashed_place, secret_names),
-        reason=reason,
-        credentials_from_other_namespace=frozenset(secrets),
-    )
-
-
-def make_removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChange:
-    """Return the change that removes a subject, with the verdict removed or outside.
-
-    Its old value is the subject's `place`, such as `shop (login)` or a record's address, and its
-    new value is empty. `difference_0_2` has both as the texts that releases up to 0.2.0 hashed
-    into a digest, so that an approval from such a release stays valid.
-    """
-    return GuardedChange(
-        verdict=verdict,
-        subject=subject,
-        difference=(subject.place, ""),
-        hashed_difference=(subject.hashed_place, "") if isinstance(subject, HostSubject) else None,
-        reason=reason,
-        difference_0_2=(subject.digest_place, ""),
-    )
+    def _find_cause(self, subject: Subject) -> Cause | None:
+        """Return why nothing asks for a subject any more, such as a deleted source."""
+        return self._desired.removal_reasons.get(subject.live.key) if subject.live else None

@@ -261,43 +261,41 @@ def explain_missing_annotations(
     return Cause(f"{cause.text}{inherited}", cause.origin)
 
 
-def describe_dropped_annotations(
+def find_dropped_annotations(
     resource: Resource,
     ingresses: Mapping[Key, Ingress],
     lost_names: Sequence[str],
     entry: HostEntry,
-) -> str:
-    """Return a sentence such as "Ingress shop/web no longer has the annotation ...".
+) -> tuple[Ref, Sequence[str]] | None:
+    """Return a host's Ingress, and the names of the annotations that it no longer has.
 
-    The result is empty unless the host has a single Ingress, which surely had the annotations
+    The result is None unless the host has a single Ingress, which surely had the annotations
     `lost_names`. A protection can have other causes: a route inherits it, `pic:defaultLogin`
     implies a login, and someone may have set a block by hand. Roles and users imply a login too, so
     their annotations are named in place of `sso`.
     """
     owner = _find_sole_registered_source(resource, entry)
     if owner is None:
-        return ""
+        return None
     if serialise.is_of_old_release(entry.spec_hash):
         # Release 0.1.0 wrote this entry. It left Pangolin's default login on at new hosts, so the
         # login may never have had an annotation.
-        return ""
+        return None
     ingress = ingresses.get(owner.about.key)
     access = entry.access
     if ingress is None or ingress.route or BLOCK in lost_names:
-        return ""
+        return None
     is_implied = entry.login_by_default or access.pass_through.provider or not entry.sso
     if SSO in lost_names and (is_implied or entry.unmanaged.sso):
-        return ""
+        return None
     if any(_has_annotation(ingress, name) for name in lost_names):
-        return ""
+        return None
     # Roles or users in the entry prove that the Ingress had `sso-roles` or `sso-users`.
     members_by_annotation = zip(annotations.MEMBERS, (access.roles, access.users), strict=True)
     members = [name for name, listed in members_by_annotation if listed]
     if SSO in lost_names and members:
         lost_names = [*members, *(name for name in lost_names if name != SSO)]
-    keys = [f"{annotations.PREFIX}{name}" for name in lost_names]
-    noun = "annotation" if len(lost_names) == 1 else "annotations"
-    return f"{ingress.about.title} no longer has the {noun} {' and '.join(keys)}"
+    return ingress.about, lost_names
 
 
 def _find_sole_registered_source(resource: Resource, entry: HostEntry) -> Owner | None:
@@ -314,19 +312,14 @@ def _has_annotation(source: Ingress, name: str) -> bool:
     return f"{annotations.PREFIX}{name}" in source.annotations
 
 
-def with_default_login_hint(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
-    """Return the reason for a lost login, with a hint if the login may be Pangolin's default.
+def may_have_pangolins_login(entry: HostEntry, live: LiveResource | None) -> bool:
+    """Say whether a host's login may be Pangolin's default, for which no source has asked.
 
     Release 0.1.0 left that default on at the hosts that it created through the Integration API.
     The format of `spec_hash` shows whether that release wrote the entry, and `is_observed` that the
     host was read through that API.
     """
-    if live is None or not live.is_observed or not serialise.is_of_old_release(entry.spec_hash):
-        return reason
-    return (
-        f"{reason}. If no Ingress ever asked for a login, this is Pangolin's default login for new"
-        " hosts, which an earlier version of pic left on by mistake"
-    )
+    return live is not None and live.is_observed and serialise.is_of_old_release(entry.spec_hash)
 
 
 def _explain_annotation(ingress: Ingress, name: str) -> Cause:

@@ -9,6 +9,7 @@ The digest of a held change covers its entry's time (`since`) and `serial`.
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace
+from enum import Enum, auto
 from operator import attrgetter
 
 from pic.model import serialise
@@ -78,6 +79,16 @@ _CONTENT_GETTERS = {
 }
 
 
+class WithheldFor(Enum):
+    """Why pic keeps a host blocked or unpublished."""
+
+    UNWRITABLE_PROTECTION = auto()
+    HELD_PROTECTION = auto()  # The protection that its sources ask for is part of a held change.
+    MISSING_LOGIN = auto()  # The end of `require-login` is held, and the host has no login.
+    UNSEEN_LOGIN = auto()  # The same, but there may be one that pic cannot see.
+    OTHER_CAUSE = auto()  # No approval would end the block.
+
+
 @dataclass(frozen=True, slots=True)
 class Withheld:
     """A host that pic keeps blocked or unpublished while a change of it is held.
@@ -88,13 +99,11 @@ class Withheld:
     Attributes:
         resource: Says which namespace and source the host belongs to.
         approved: The protection that pic cannot write, and that the register has to remember.
-        why: The text with which a held change explains the block; empty if the block
-            has another cause than a hold.
     """
 
     resource: Resource
     approved: AccessPolicy
-    why: str = "pic cannot keep the old protection"
+    cause: WithheldFor = WithheldFor.UNWRITABLE_PROTECTION
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -5,14 +5,13 @@ same. The register has the filters of the old proxy, since the settings may no l
 proxy.
 """
 
-from pic.model.notices import Verdict, make_digest
 from pic.model.plan import Resource
 from pic.model.register import ProxyEntry
-from pic.planning.guard.subjects import GuardedChange, HostSubject
+from pic.planning.guard import kinds
+from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
-from pic.planning.ownership import moves
 
 
 def make_filter_entry(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> ProxyEntry:
@@ -39,7 +38,7 @@ def make_filter_entry(virtual_host: VirtualHost, before: ProxyEntry | None = Non
 
 def find_bypass(
     host: HostSubject, planned: Resource, virtual_hosts: VirtualHosts
-) -> GuardedChange | None:
+) -> kinds.ProxyDetour | None:
     """Return a change to hold if a host's new backend lacks a filter of its old proxy; else None.
 
     Say that Traefik asks for a login at wiki.example.com, and the host would now lead to another
@@ -69,18 +68,6 @@ def find_bypass(
         lost |= set(before.filters) - set(after.filters)
     if not lost:
         return None
-    lost_names = " and ".join(sorted(lost))
-    backends = moves.describe_backends(planned.spec)
-    reason = f"the host would lead to {backends}, so visitors would no longer pass {lost_names}"
-    # This describes the host while the change is held.
-    kept_while_held = f"way through {before.address}" if host.live else "unpublished state"
-    difference = kept_while_held, f"{backends} without {lost_names}"
-    # The register keeps this token once the change is approved, so that pic asks only once.
-    token = f"detour@{make_digest(*difference)[:8]}"
-    return GuardedChange(
-        verdict=Verdict.WEAKENED,
-        subject=host,
-        difference=difference,
-        reason=reason,
-        tokens=(token,),
+    return kinds.ProxyDetour(
+        subject=host, proxy=before.address, planned=planned, filters=tuple(sorted(lost))
     )

@@ -12,11 +12,12 @@ from dataclasses import dataclass, replace
 
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.formats import HOST_MARK
-from pic.model.notices import Verdict, make_digest
+from pic.model.notices import make_digest
 from pic.model.register import ProxyEntry
+from pic.planning.guard import kinds
 from pic.planning.guard.proxies.missed_filters import FilterHistory, may_replace_login
 from pic.planning.guard.proxies.route_marks import RouteMarks
-from pic.planning.guard.subjects import GuardedChange, HostSubject
+from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, group_by_object
@@ -76,25 +77,16 @@ class ProxyLogins:
         routes = (served.shown for served in group_by_object(self.routes_with_lost_filter))
         return make_digest(*routes, *sorted(missed.name for missed in self.filters.missed))
 
-    def make_change(self, host: HostSubject) -> GuardedChange:
+    def make_change(self, host: HostSubject) -> kinds.LostProxyFilter:
         """Return the change by which strangers reach the routes that have lost a filter."""
         names = {missed.name for missed in self.filters.missed}
         if self.opened:
             names.update(set(self.before.logins) - self.names)
-        lost_names = " and ".join(sorted(names)) or "a login"
-        routes = " and ".join(
-            served.shown for served in group_by_object(self.routes_with_lost_filter)
-        )
-        reason = f"the proxy no longer has {lost_names} in front of {routes}"
-        kept_while_held = "protection" if host.live else "unpublished state"
-        difference = kept_while_held, "public"
-        return GuardedChange(
-            verdict=Verdict.WEAKENED,
+        return kinds.LostProxyFilter(
             subject=host,
-            difference=difference,
-            reason=reason,
-            tokens=(self.token,),
-            cause=lost_names,
+            filters=tuple(sorted(names)),
+            routes=tuple(served.shown for served in group_by_object(self.routes_with_lost_filter)),
+            token=self.token,
         )
 
     def merge_with_entry(self, entry: ProxyEntry, *, has_unapproved_loss: bool) -> ProxyEntry:

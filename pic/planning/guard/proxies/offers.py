@@ -11,27 +11,28 @@ from pic.core import wording
 from pic.core.remedies import Approve
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.planning.guard.digests import Digests
-from pic.planning.guard.subjects import GuardedChange
+from pic.planning.guard.kinds import ProxyExposure
 
 
 class ProxyOffers:
     """The changes at proxies whose approval only ends a warning, and their digests."""
 
-    def __init__(self, offers: Sequence[GuardedChange], digests: Digests) -> None:
+    def __init__(self, offers: Sequence[ProxyExposure], digests: Digests) -> None:
         self._digests = digests
         self._offers = {(offer.subject.id, offer.verdict): offer for offer in offers}
-        # For each cause that several hosts share: one digest for them all, and their number.
-        self._digest_and_count_by_cause = {
-            same_cause[0].cause: (digest, len(same_cause))
+        # For each offer whose cause several hosts share: one digest for all, and their number.
+        self._digest_and_count_by_offer = {
+            offer: (digest, len(same_cause))
             for digest, same_cause in digests.group_by_joint_digest(offers).items()
+            for offer in same_cause
         }
 
-    def get_offer(self, host: str, verdict: Verdict) -> GuardedChange | None:
+    def get_offer(self, host: str, verdict: Verdict) -> ProxyExposure | None:
         """Return the offer of a host for a lost login (`WEAKENED`) or for its routes (`SHARED`)."""
         return self._offers.get((host, verdict))
 
     def make_warning(
-        self, reason: Reason, about: Ref, host: str, message: str, offer: GuardedChange | None
+        self, reason: Reason, about: Ref, host: str, message: str, offer: ProxyExposure | None
     ) -> Notice:
         """Return a warning that begins with `message`, and ends with how to approve its offer.
 
@@ -41,7 +42,7 @@ class ProxyOffers:
         if offer is None:
             message += ". The host stays at this proxy until you approve its held change"
             return Notice(reason, about, message, host)
-        digest_for_all, count = self._digest_and_count_by_cause.get(offer.cause, ("", 1))
+        digest_for_all, count = self._digest_and_count_by_offer.get(offer, ("", 1))
         remedy = Approve(self._digests.compute_digest(offer), digest_for_all)
         if digest_for_all:
             step = wording.advise(Approve(digest_for_all))

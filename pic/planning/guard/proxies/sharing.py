@@ -12,23 +12,24 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from pic.model.access_control.policy import OPEN, AccessPolicy, Part
+from pic.model.access_control.policy import OPEN, AccessPolicy
 from pic.model.notices import Reason, Ref, Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry, ProxyEntry, hash_source
 from pic.planning import block_texts
-from pic.planning.block_claims import (
-    TO_BE_KEPT_BLOCKED,
-)
 from pic.planning.desired import Desired
+from pic.planning.guard import kinds
 from pic.planning.guard.digests import Digests
+from pic.planning.guard.hashed_values import list_proxy_tokens
+from pic.planning.guard.hold_texts.at_proxies import describe_lost_filter, describe_unapproved
 from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.kinds import ExposedBy, ExposedRoutes, GuardedChange, collect_subject_ids
 from pic.planning.guard.proxies import bypasses, lost_logins, opt_ins
 from pic.planning.guard.proxies.lost_logins import ProxyLogins
 from pic.planning.guard.proxies.offers import ProxyOffers
 from pic.planning.guard.proxies.unapproved import ExposedItem, Unapproved, select_kept_tokens
 from pic.planning.guard.subject_indexes import HostSubjects
-from pic.planning.guard.subjects import GuardedChange, HostSubject, collect_subject_ids
+from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies import exposure, strangers
 from pic.planning.hosts.proxies.virtual_hosts import (
@@ -62,7 +63,7 @@ class SharedHostGuard:
         self._sources_by_host = desired.behind_proxy
         self._list_blocks = desired.list_blocks
         self.changes: list[GuardedChange] = []
-        self.offers: list[GuardedChange] = []
+        self.offers: list[kinds.ProxyExposure] = []
         # The hosts that are blocked until the loss of their proxy's login is approved.
         self._blocked_for_lost_login: set[str] = set()
         # With `pic:foreignProtection: hold`, a lost login can block its host, and an unlisted kind
@@ -102,7 +103,9 @@ class SharedHostGuard:
         former_host = self._hosts.find_with_history(planned)
         if former_host:
             bypass = bypasses.find_bypass(former_host, planned, self._virtual_hosts)
-            if bypass and not self._find_approved_tokens(planned).issuperset(bypass.tokens):
+            if bypass and not self._find_approved_tokens(planned).issuperset(
+                list_proxy_tokens(bypass)
+            ):
                 self.changes.append(bypass)
         virtual_host = self._virtual_hosts.find_virtual_host(planned)
         if virtual_host is None:
@@ -141,11 +144,10 @@ class SharedHostGuard:
         if host is None:
             blank_entry = HostEntry(planned.host, *planned.key)
             host = HostSubject(planned.host, blank_entry, live=None, planned=planned)
-        noun = "ingress controller" if virtual_host.proxy.classes else "Gateway"
-        change = unapproved.make_change(host, while_held=f"away from the {noun}")
-        if is_behind:
-            change = replace(change, meanwhile="stays with its present owners")
-        self.changes.append(change)
+        exposed_by = ExposedBy.NEW_OWNERS if is_behind else ExposedBy.NEW_BACKEND
+        self.changes.append(
+            ExposedRoutes(subject=host, unapproved=unapproved, exposed_by=exposed_by)
+        )
 
     def _judge_live_host(
         self, host: HostSubject, planned: Resource, virtual_host: VirtualHost
@@ -168,10 +170,15 @@ class SharedHostGuard:
             self._hold_opening(host, planned, virtual_host, logins)
             return
         if unapproved.blocks and self._can_block:
-            change = unapproved.make_change(host, while_held="blocked")
-            self.changes.append(replace(change, meanwhile=TO_BE_KEPT_BLOCKED))
+            self.changes.append(
+                ExposedRoutes(subject=host, unapproved=unapproved, exposed_by=ExposedBy.NEW_ROUTE)
+            )
         elif unapproved.items and not planned.spec.http.block_access:
-            self.offers.append(unapproved.make_change(host, while_held=""))
+            self.offers.append(
+                ExposedRoutes(
+                    subject=host, unapproved=unapproved, exposed_by=ExposedBy.PRESENT_STATE
+                )
+            )
         if self._loss_blocks_host(logins, unapproved):
             self.changes.append(logins.make_change(host))
             self._blocked_for_lost_login.add(host.id)
@@ -190,13 +197,12 @@ class SharedHostGuard:
         unapproved = self._find_unapproved_as_new(
             planned, virtual_host, counts_unlisted=self._is_strict or had_filters
         )
-        to_hold = []
         if unapproved.items:
-            to_hold.append(unapproved.make_change(host, while_held="as closed as it is"))
+            self.changes.append(
+                ExposedRoutes(subject=host, unapproved=unapproved, exposed_by=ExposedBy.OPENING)
+            )
         if logins.routes_with_lost_filter:
-            to_hold.append(logins.make_change(host))
-        # No part of the host's access may widen during the hold.
-        self.changes += [replace(change, parts=frozenset(Part)) for change in to_hold]
+            self.changes.append(replace(logins.make_change(host), is_opening=True))
 
     def _loss_blocks_host(self, logins: ProxyLogins, unapproved: Unapproved) -> bool:
         """Say whether pic blocks a host because a route at its proxy has lost a login.
@@ -405,7 +411,7 @@ class SharedHostGuard:
         """
         newly_approved: dict[str, set[str]] = defaultdict(set)
         for change in approved_changes:
-            newly_approved[change.subject.id].update(change.tokens)
+            newly_approved[change.subject.id].update(list_proxy_tokens(change))
         approved_identities = {id(change) for change in approved_changes}
         self.offers = [offer for offer in self.offers if id(offer) not in approved_identities]
         held_for_sharing = collect_subject_ids(
@@ -643,8 +649,8 @@ class SharedHostGuard:
             logins = self._compare_logins(resource, virtual_host)
             self._notices.put(*exposure.check_filters(virtual_host, policy, about))
             loss = logins.make_change(live_host) if logins.routes_with_lost_filter else None
-        if loss:
-            text = f"{loss.reason}, and Pangolin lets strangers into {host}"
+        if isinstance(loss, kinds.LostProxyFilter):
+            text = f"{describe_lost_filter(loss).reason}, and Pangolin lets strangers into {host}"
             self._notices.put(
                 offers.make_warning(Reason.PROXY_LOGIN_LOST, about, host, text, offer)
             )
@@ -665,8 +671,10 @@ class SharedHostGuard:
         reason = Reason.UNKNOWN_FILTER
         if unapproved.routes or unapproved.on_new_routes:
             reason = Reason.SHARED_UNAPPROVED
-        text = unapproved.describe_items(
-            "also exposes", f"Visitors of {host} get there already, and nobody has approved that"
+        text = describe_unapproved(
+            unapproved,
+            "also exposes",
+            f"Visitors of {host} get there already, and nobody has approved that",
         )
         self._notices.put(offers.make_warning(reason, about, host, text, offer))
 

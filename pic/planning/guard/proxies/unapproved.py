@@ -10,11 +10,7 @@ from collections.abc import Collection, Iterable, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
 
-from pic.model.access_control.policy import OPEN
 from pic.model.formats import LASTING
-from pic.model.notices import Verdict
-from pic.planning.guard.subjects import GuardedChange, HostSubject
-from pic.planning.hosts.proxies import exposure
 from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost
 
 # A host with more tokens keeps only those that it needs now.
@@ -109,44 +105,4 @@ class Unapproved:
         # Another namespace must not be able to close the host in this way.
         return any(
             route_filter.route.about.namespace in self.owners for route_filter in self.on_new_routes
-        )
-
-    def describe_items(self, exposes: str, consequence: str = "") -> str:
-        """Return sentences that name the unapproved routes and the unknown filters.
-
-        `exposes` is the verb of the first sentence, as in "the Gateway would also expose …".
-        `consequence` is a sentence about them all. The routes' ignored annotations come last.
-        """
-        sentences = []
-        if self.unknown:
-            sentences.append(exposure.describe_unknown_filters(self.virtual_host, self.unknown))
-        if self.routes:
-            routes = " and ".join(route.description for route in self.routes)
-            sentences.insert(0, f"the {self.virtual_host.proxy.noun} {exposes} {routes}")
-        sentences.append(consequence)
-        sentences += filter(None, (route.ignored_keys_text for route in self.routes))
-        return ". ".join(filter(None, sentences))
-
-    def make_change(self, host: HostSubject, while_held: str) -> GuardedChange:
-        """Return the change that exposes these routes and filters.
-
-        `while_held` describes the host until the approval, such as "blocked". Digests contain this
-        text, so never reword it.
-        """
-        items = self.items
-        tokens = dict.fromkeys(exposed.token for exposed in items)
-        # Release 0.2 asked for no approval of an external check or an unread proxy. Its digests
-        # still approve the change, so `difference_0_2` is what it hashed, without those tokens.
-        unverified = {
-            route_filter.token for route_filter in self.virtual_host.find_unverified_filters(OPEN)
-        }
-        tokens_0_2 = [token for token in tokens if token not in unverified]
-        return GuardedChange(
-            verdict=Verdict.SHARED,
-            subject=host,
-            difference=(while_held, ", ".join(tokens)),
-            reason=self.describe_items("would also expose"),
-            difference_0_2=(while_held, ", ".join(tokens_0_2)),
-            tokens=tuple(sorted({token for exposed in items for token in exposed.approvals})),
-            cause=" and ".join(sorted({exposed.cause for exposed in items})),
         )

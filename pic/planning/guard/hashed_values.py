@@ -1,0 +1,146 @@
+"""Chooses the facts of each kind of change that its digest covers, and that the register stores.
+
+Every text comes from `pic.model.formats`, and none from `hold_texts`. A change to a result of this
+module voids the approvals that users have been given.
+"""
+
+from typing import assert_never
+
+from pic.model import formats
+from pic.model.notices import make_digest
+from pic.model.plan import Record, Resource
+from pic.planning.guard import kinds
+from pic.planning.guard.kinds import ExposedBy, GuardedChange
+from pic.planning.guard.subjects import RecordSubject, Subject
+from pic.planning.hosts import protections
+from pic.planning.ownership import moves
+
+
+def format_difference(change: GuardedChange) -> tuple[str, str]:  # noqa: C901, PLR0911, PLR0912 - one flat case for each kind
+    """Return the old and the new value of a change, as its digest hashes them."""
+    match change:
+        case kinds.HostMove():
+            old_access = protections.describe_for_digest(change.old_access)
+            new_access = protections.describe_for_digest(change.new_access)
+            return (
+                formats.format_ownership(change.old_owners, old_access, change.subject.stack),
+                formats.format_ownership(change.new_owners, new_access),
+            )
+        case kinds.RecordMove(subject=record):
+            return (
+                formats.format_ownership(record.owners, record.entry.ip, record.stack),
+                formats.format_ownership([change.new_namespace], change.new_address),
+            )
+        case kinds.TunnelMove():
+            return change.old_tunnel, change.new_tunnel
+        case kinds.ForeignSecrets():
+            return _format_place(change.subject), formats.format_secrets(change.secrets.values())
+        case kinds.ServerNameUse():
+            return formats.UNPUBLISHED, _format_new_place(change.planned)
+        case kinds.LostLoginOrBlock():
+            lost = formats.format_lost_barriers(widening.token for widening in change.widenings)
+            return lost, protections.describe_for_digest(change.access_after)
+        case kinds.WiderAccess():
+            return formats.format_wider_access(
+                [widening.part for widening in change.widenings],
+                [widening.token for widening in change.widenings],
+            )
+        case kinds.VisibilityChange():
+            return formats.format_visibility_change(
+                [widening.token for widening in change.widenings],
+                protections.describe_for_digest(change.access.wanted),
+                is_private=change.access.wanted.private,
+            )
+        case kinds.BackendChange():
+            return formats.format_backend_change(
+                moves.describe_backends(change.old),
+                moves.describe_backends(change.new),
+                change.changed_tunnels,
+            )
+        case kinds.AddressChange():
+            return change.old_address, change.new_address
+        case kinds.ResourceTakeOver():
+            included = [new for _, new in map(format_difference, change.included)]
+            return formats.format_take_over(change.gained, change.dropped, included)
+        case (
+            kinds.AwaitedRemoval()
+            | kinds.OutsideRemoval()
+            | kinds.RemovalOfAllRecords()
+            | kinds.RemovalOverLimit()
+            | kinds.MarkedRemoval()
+            | kinds.HandMadeDeletion()
+            | kinds.PrivateReplacement()
+        ):
+            return _format_place(change.subject), ""
+        case kinds.ProxyDetour():
+            live_proxy = change.proxy if change.subject.live else None
+            backends = moves.describe_backends(change.planned.spec)
+            return formats.format_detour(live_proxy, backends, change.filters)
+        case kinds.LostProxyFilter():
+            return formats.format_lost_filter(is_live=change.subject.live is not None)
+        case kinds.ExposedRoutes():
+            tokens = [exposed.token for exposed in change.unapproved.items]
+            return _format_state_at_proxy(change), formats.format_exposed_items(tokens)
+        case _:
+            assert_never(change)
+
+
+def list_proxy_tokens(change: GuardedChange) -> tuple[str, ...]:
+    """Return the tokens that the register stores once a change at a proxy is approved."""
+    match change:
+        case kinds.ProxyDetour():
+            return (formats.format_detour_token(make_digest(*format_difference(change))),)
+        case kinds.LostProxyFilter():
+            return (change.token,)
+        case kinds.ExposedRoutes():
+            items = change.unapproved.items
+            return tuple(sorted({token for exposed in items for token in exposed.approvals}))
+        case kinds.ResourceTakeOver() | kinds.PrivateReplacement():
+            return tuple(token for other in change.included for token in list_proxy_tokens(other))
+        case _:
+            return ()
+
+
+def covers_proxy_tokens(change: GuardedChange) -> bool:
+    """Say whether the digest of a change also hashes its `list_proxy_tokens`."""
+    if isinstance(change, kinds.ResourceTakeOver):
+        return any(map(covers_proxy_tokens, change.included))
+    return isinstance(change, kinds.ProxyExposure)
+
+
+def list_lost_settings(loss: kinds.HandMadeLoss) -> tuple[str, ...]:
+    """Return the losses that a digest covers. The text of a failure may differ from run to run."""
+    if loss.read_failure:
+        return (*loss.settings, formats.UNREAD_SETTINGS)
+    return loss.settings
+
+
+def _format_place(subject: Subject) -> str:
+    """Return the owners and the access of a host, or the address of a DNS record."""
+    if isinstance(subject, RecordSubject):
+        return subject.live_address
+    access = protections.describe_for_digest(subject.approved)
+    return formats.format_ownership(subject.known_owners, access)
+
+
+def _format_new_place(planned: Resource | Record) -> str:
+    if isinstance(planned, Record):
+        return formats.format_ownership([planned.owners[0].namespace], planned.ip)
+    access = protections.format_digest_token(planned.spec.policy)
+    return formats.format_ownership([planned.namespace], access)
+
+
+def _format_state_at_proxy(change: kinds.ExposedRoutes) -> str:
+    match change.exposed_by:
+        case ExposedBy.NEW_BACKEND | ExposedBy.NEW_OWNERS:
+            if change.unapproved.virtual_host.proxy.classes:
+                return formats.AWAY_FROM_CONTROLLER
+            return formats.AWAY_FROM_GATEWAY
+        case ExposedBy.OPENING:
+            return formats.NOT_OPENED
+        case ExposedBy.NEW_ROUTE:
+            return formats.BLOCKED_AT_PROXY
+        case ExposedBy.PRESENT_STATE:
+            return ""
+        case _:
+            assert_never(change.exposed_by)

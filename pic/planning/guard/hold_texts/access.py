@@ -1,0 +1,267 @@
+"""Words the holds of a lost login, a lost block, and the other widenings in Pangolin."""
+
+from collections.abc import Sequence
+
+from pic.core import wording
+from pic.model.access_control.access import ALLOW, CREDENTIALS, DENY, AccessRule
+from pic.model.access_control.policy import MEMBERS, SECRETS, AccessPolicy, Part
+from pic.model.access_control.rule_lists import RuleAdded, RuleRemoved
+from pic.model.access_control.widening import Widening
+from pic.model.names import INGRESS
+from pic.model.register import Barrier
+from pic.planning.guard import kinds
+from pic.planning.guard.hold_texts.common import HoldText, describe_earlier_hold, join_reasons
+from pic.planning.hosts import protections
+from pic.planning.ownership import change_reasons
+from pic.planning.sources import annotations
+from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN, SECRET_REFS
+
+_LOST = {Part.SSO: "login", Part.BLOCKED: "access block"}
+# The protection that stays while any other widening of a part is held.
+_STAYS = {
+    Part.ROLES: "roles",
+    Part.USERS: "users",
+    Part.EMAILS: "whitelist",
+    Part.RULES: "rules",
+    **dict.fromkeys((*SECRETS, Part.SSO, Part.LINKS, Part.CLIENTS), "login methods"),
+    Part.PRIVATE: "private visibility",
+    Part.ENABLED: "disabled state",
+    Part.CERTIFICATE: "client certificate",
+    Part.SHARED: "shared policy",
+}
+
+
+def describe_lost_login_or_block(change: kinds.LostLoginOrBlock) -> HoldText:
+    """Word the end of a host's last login method, of its block, or of both."""
+    lost = " and ".join(_LOST[widening.part] for widening in change.widenings)
+    if change.is_behind_proxy and not kinds.ends_login(change):
+        reason = _explain_lost_block_at_proxy(change)
+    elif change.subject.is_new_second_name:
+        reason = _explain_second_name(change)
+    else:
+        reason = _explain_lost_login_or_block(change, lost)
+        if change.access.lacks_required_login:
+            reason += f". Without a login, {PREFIX}{REQUIRE_LOGIN} blocks the host"
+        reason = _with_unmanaged_loss(reason, change)
+    if change.default_login_has_ended and kinds.ends_login(change):
+        setting = wording.name_setting("defaultLogin")
+        reason = f"the login came from {setting}, which is now off, and {reason}"
+    return HoldText(
+        old=lost,
+        new=protections.describe_policy(change.access_after),
+        reason=_with_judgement(reason, change),
+        meanwhile=_describe_kept_credentials(change),
+    )
+
+
+def _explain_lost_login_or_block(change: kinds.LostLoginOrBlock, lost: str) -> str:
+    """Return which annotations the sources have dropped, or else that none asks for `lost`."""
+    host = change.subject
+    planned = change.access.planned
+    sources = change.access.sources
+    if planned.kept and Part.BLOCKED not in change.parts and host.live and host.live.is_observed:
+        # A kept host is planned in its live form, so its Ingress may still ask for the login.
+        return "the login was removed in Pangolin, and the host would be public without it"
+    missing = _list_missing_annotations(change)
+    if dropped := change_reasons.find_dropped_annotations(planned, sources, missing, host.entry):
+        source, names = dropped
+        noun = "annotation" if len(names) == 1 else "annotations"
+        keys = " and ".join(f"{PREFIX}{name}" for name in names)
+        reason = f"{source.title} no longer has the {noun} {keys}"
+    else:
+        source_kinds = sorted({owner.about.kind for owner in planned.owners}) or [INGRESS]
+        reason = f"no {' or '.join(source_kinds)} asks for the {lost}"
+        if details := change_reasons.explain_missing_annotations(planned, sources, missing).text:
+            reason += f". {details}"
+    if kinds.ends_login(change) and change_reasons.may_have_pangolins_login(host.entry, host.live):
+        reason += (
+            ". If no Ingress ever asked for a login, this is Pangolin's default login for new"
+            " hosts, which an earlier version of pic left on by mistake"
+        )
+    return reason
+
+
+def _list_missing_annotations(change: kinds.LostLoginOrBlock) -> list[str]:
+    """Return the annotations that would ask for the lost block or login again."""
+    entry = change.subject.entry
+    names = []
+    if Part.BLOCKED in change.parts:
+        names.append(change_reasons.BLOCK)
+    if kinds.ends_login(change):
+        credentials = entry.access.credentials
+        names += [SECRET_REFS[credential] for credential in credentials]
+        drops_requirement = entry.requires_login and not change.access.planned.requires_login
+        if drops_requirement:
+            names.append(REQUIRE_LOGIN)
+        if entry.sso or not (credentials or drops_requirement):
+            names.append(change_reasons.SSO)
+    return names
+
+
+def _explain_lost_block_at_proxy(change: kinds.LostLoginOrBlock) -> str:
+    """Name both causes for which pic blocks a host behind a proxy."""
+    if change.has_unlisted_kinds:
+        return (
+            "pic sees no cause for the block any more, but an address allow list may be among the"
+            " objects that it may not list"
+        )
+    return (
+        f"neither {change_reasons.BLOCK} nor an address allow list keeps the host blocked any more"
+    )
+
+
+def _describe_kept_credentials(change: kinds.LostLoginOrBlock) -> str | None:
+    """Return a text such as "keeps its password", if the host would lose credentials alone."""
+    entry = change.subject.entry
+    if Part.BLOCKED in change.parts or entry.sso or not entry.access.credentials:
+        return None
+    names = (CREDENTIALS[credential] for credential in entry.access.credentials)
+    return f"keeps its {' and '.join(names)}"
+
+
+def describe_wider_access(
+    change: kinds.WiderAccess | kinds.VisibilityChange, *, is_certain: bool
+) -> HoldText:
+    """Word widenings such as a new role, a removed rule, or the end of a private visibility."""
+    parts = [widening.part for widening in change.widenings]
+    staying = dict.fromkeys(_STAYS[part] for part in parts)
+    old = " and ".join(staying)
+    new = ", ".join(widening.token for widening in change.widenings)
+    if isinstance(change, kinds.VisibilityChange):
+        # This one approval covers all of the new access, so the hold must name that access.
+        access = protections.describe_policy(change.access.wanted)
+        if change.access.wanted.private:
+            old, new = "login on the internet", f"{new} ({access})"
+        else:
+            old, new = _STAYS[Part.PRIVATE], f"{new} (on the internet: {access})"
+    meanwhile = None
+    if all(part in MEMBERS for part in parts):
+        # A login for administrators has no roles or users that it could keep.
+        meanwhile = f"lets in no further {' or '.join(staying)}"
+    reason = _with_judgement(_explain_wider_access(change, new, is_certain=is_certain), change)
+    return HoldText(old=old, new=new, reason=reason, meanwhile=meanwhile)
+
+
+def _explain_wider_access(
+    change: kinds.WiderAccess | kinds.VisibilityChange, new: str, *, is_certain: bool
+) -> str:
+    remarks = dict.fromkeys(widening.remark for widening in change.widenings if widening.remark)
+    reason = "; ".join((f"more visitors would get in: {new}", *remarks))
+    edits = []
+    if any(widening.part is Part.RULES for widening in change.widenings):
+        edits = _list_stricter_edits(change.subject.approved.rules, change.access.wanted.rules)
+    if edits:
+        delay = "this waits too" if is_certain else "a hold would also delay this"
+        reason += (
+            f". pic writes a list of rules only as a whole, so {delay}:"
+            f" {annotations.format_first_names(edits)}"
+        )
+    if isinstance(change, kinds.VisibilityChange) and change.ends_block:
+        reason += ". The access block would also end"
+    if change.subject.is_new_second_name:
+        return join_reasons(reason, _explain_second_name(change))
+    return _with_unmanaged_loss(reason, change)
+
+
+def _list_stricter_edits(kept: Sequence[AccessRule], wanted: Sequence[AccessRule]) -> list[str]:
+    """Name each new `deny` and removed `allow`, which a user expects to take effect at once."""
+    edits = [f"adding {rule}" for rule in wanted if rule.action == DENY and rule not in kept]
+    for old in kept:
+        is_still_allowed = any(rule.action == ALLOW and rule.covers(old) for rule in wanted)
+        if old.action == ALLOW and not is_still_allowed:
+            edits.append(f"removing {old}")
+    return edits
+
+
+def _with_unmanaged_loss(reason: str, change: kinds.AccessChange) -> str:
+    """Return a reason that says if protection from outside pic would end."""
+    if not change.access.loses_unmanaged:
+        return reason
+    own = change.subject.entry.access.credentials
+    by_others = [name for name in change.access.before.credentials if name not in own]
+    example = f", such as its {CREDENTIALS[by_others[0]]}" if by_others else ""
+    return (
+        f"{reason}. Under this or an earlier name, the host had protection that was set outside"
+        f" pic{example}. A new resource would not have that protection"
+    )
+
+
+def _with_judgement(reason: str, change: kinds.AccessChange) -> str:
+    """Return a reason that also says why the settings do not let the change through."""
+    if change.bypass:
+        reason = join_reasons(reason, _describe_bypass(*change.bypass))
+    if change.was_held_earlier:
+        reason = join_reasons(reason, describe_earlier_hold(change, "maxWeakened"))
+    if change.lacks_auto_approval:
+        setting = wording.name_setting("autoApprove")
+        reason += f". With {setting} set to explicit, pic would deploy this edit"
+    return reason
+
+
+def _describe_bypass(other_host: str, bypassed: Barrier) -> str:
+    """Return a clause on the protection of another host that a second name would bypass."""
+    barrier = {
+        Barrier.LOGIN: f"without the login that {other_host} got in Pangolin's dashboard",
+        Barrier.ADDRESS_LIST: (
+            f"without the list of addresses that {other_host} got in Pangolin's dashboard"
+        ),
+        Barrier.BLOCK: "which should have a login and had lost it",
+        Barrier.UNREAD_RULES: "whose rules pic has failed to read. Each run tries again",
+    }[bypassed]
+    return f"the host may lead to the same application as {other_host}, {barrier}"
+
+
+def _explain_second_name(change: kinds.AccessChange) -> str:
+    """Return why a new public host waits, which would bypass the protection of another host."""
+    entry = change.subject.entry
+    reason = f"{_describe_bypass(entry.second_name_of, entry.bypassed)}. "
+    if change.access.wanted.has_login:
+        reason += (
+            "Visitors can skip the new host's login. To protect all of it, remove the allow rules"
+            f" from {PREFIX}rules"
+        )
+    else:
+        reason += (
+            f"To protect the new host, add the annotation {PREFIX}sso or"
+            f" {PREFIX}{SECRET_REFS['password']}"
+        )
+    if entry.bypassed is Barrier.ADDRESS_LIST:
+        reason += f", or repeat the list in {PREFIX}rules"
+    return reason
+
+
+def describe_member_lists(change: kinds.GuardedChange) -> tuple[str, ...]:
+    """Return the old and the new lists, such as `roles: Devs`; nothing if they do not say all."""
+    if not isinstance(change, kinds.WiderAccess | kinds.VisibilityChange):
+        return ()
+    before, after = change.subject.approved, change.access.wanted
+    parts = dict.fromkeys(widening.part for widening in change.widenings)
+    if before.private != after.private or before.sso != after.sso:
+        return ()
+    if list(parts) == [Part.RULES] and not before.get_unread_reason(Part.RULES):
+        return _describe_rule_sides(change.widenings)
+    if any(part not in (*MEMBERS, Part.EMAILS) or before.get_unread_reason(part) for part in parts):
+        return ()
+
+    def describe_list(policy: AccessPolicy, part: Part) -> str:
+        members = ", ".join(sorted(getattr(policy, part) or ()))
+        return f"{_STAYS[part]}: {members or 'none'}"
+
+    return tuple("; ".join(describe_list(side, part) for part in parts) for side in (before, after))
+
+
+def _describe_rule_sides(found: Sequence[Widening]) -> tuple[str, ...]:
+    """Return the added and removed rules, as before and as after; nothing for any other edit."""
+    # A run may narrow the whole list between a review and its approval, but not these rules.
+    before, after = [], []
+    for widening in found:
+        match widening.edit:
+            case RuleAdded(rule):
+                before.append(f"without {rule}")
+                after.append(f"with {rule}")
+            case RuleRemoved(rule):
+                before.append(f"with {rule}")
+                after.append(f"without {rule}")
+            case _:
+                return ()
+    return f"rules {', '.join(before)}", f"rules {', '.join(after)}"

@@ -1,0 +1,67 @@
+"""Leads from each kind of change to the function that words it."""
+
+from dataclasses import replace
+from functools import partial
+from typing import assert_never
+
+from pic.planning.guard import kinds
+from pic.planning.guard.hold_texts import access, at_proxies, backends, owners, removed
+from pic.planning.guard.hold_texts.common import HoldText, describe_cost_of_approval
+
+
+def describe_change(
+    change: kinds.GuardedChange, *, is_deployed: bool, is_certain: bool
+) -> HoldText:
+    """Word a held change, with the hand-made settings that its approval would give away."""
+    text = _describe_kind(change, is_deployed=is_deployed, is_certain=is_certain)
+    # The loss is the very reason for which a host is closed.
+    if change.loss is None or isinstance(change, kinds.ClosingDeletion):
+        return text
+    return replace(text, reason=f"{text.reason}. {describe_cost_of_approval(change.loss)}")
+
+
+def _describe_kind(change: kinds.GuardedChange, *, is_deployed: bool, is_certain: bool) -> HoldText:  # noqa: C901, PLR0911, PLR0912 - one flat case for each kind
+    describe_included = partial(describe_change, is_deployed=is_deployed, is_certain=is_certain)
+    match change:
+        case kinds.HostMove():
+            return owners.describe_host_move(change)
+        case kinds.RecordMove():
+            return owners.describe_record_move(change)
+        case kinds.TunnelMove():
+            return owners.describe_tunnel_move(change)
+        case kinds.ForeignSecrets():
+            return owners.describe_foreign_secrets(change)
+        case kinds.ServerNameUse():
+            return owners.describe_server_name_use(change)
+        case kinds.LostLoginOrBlock():
+            return access.describe_lost_login_or_block(change)
+        case kinds.WiderAccess() | kinds.VisibilityChange():
+            return access.describe_wider_access(change, is_certain=is_certain)
+        case kinds.BackendChange():
+            return backends.describe_backend_change(change)
+        case kinds.AddressChange():
+            return backends.describe_address_change(change)
+        case kinds.ResourceTakeOver():
+            included = list(map(describe_included, change.included))
+            return backends.describe_take_over(change, included)
+        case (
+            kinds.AwaitedRemoval()
+            | kinds.OutsideRemoval()
+            | kinds.RemovalOfAllRecords()
+            | kinds.RemovalOverLimit()
+            | kinds.MarkedRemoval()
+        ):
+            return removed.describe_removal(change, is_deployed=is_deployed)
+        case kinds.HandMadeDeletion():
+            return removed.describe_deletion(change, is_deployed=is_deployed)
+        case kinds.PrivateReplacement():
+            included = list(map(describe_included, change.included))
+            return removed.describe_replacement(change, included, is_deployed=is_deployed)
+        case kinds.ProxyDetour():
+            return at_proxies.describe_detour(change)
+        case kinds.LostProxyFilter():
+            return at_proxies.describe_lost_filter(change)
+        case kinds.ExposedRoutes():
+            return at_proxies.describe_exposed_routes(change, is_deployed=is_deployed)
+        case _:
+            assert_never(change)

@@ -1,0 +1,80 @@
+"""Has the phrases that the holds of several kinds share."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from pic.core import wording
+from pic.core.text import join_with_and
+from pic.planning.guard import kinds
+from pic.planning.guard.subjects import RecordSubject, Subject
+from pic.planning.hosts import protections
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class HoldText:
+    """The wording of one held change.
+
+    Attributes:
+        old: The value that stays, such as `shop (login)`.
+        new: The value that would come in its place; empty for nothing.
+        reason: Why the change is held, as a sentence without its end.
+        meanwhile: The state of the subject during the hold, such as "stays as it is"; None if
+            `Held.outcome` can tell it from the verdict and `old`.
+    """
+
+    old: str
+    new: str
+    reason: str
+    meanwhile: str | None = None
+
+
+def join_reasons(*reasons: str) -> str:
+    """Return several reasons for one hold as one text."""
+    return ". Besides, ".join(reasons)
+
+
+def describe_ownership(owners: Sequence[str], state: str, stack: str = "") -> str:
+    """Return a text such as `shop (login)`. `stack` is empty for this stack."""
+    names = " and ".join(owners) if owners else "an unknown namespace"
+    if stack:
+        names += f" of stack {stack}"
+    return f"{names} ({state})"
+
+
+def describe_place(subject: Subject) -> str:
+    """Return the owners and the access of a host, or the address of a DNS record."""
+    if isinstance(subject, RecordSubject):
+        return subject.live_address
+    return describe_ownership(subject.known_owners, protections.describe_policy(subject.approved))
+
+
+def describe_earlier_hold(change: kinds.GuardedChange, setting: str) -> str:
+    """Return the reason for an edit that the limit in `setting` has held in an earlier run."""
+    reason = (
+        "this edit was part of an earlier change that exceeded the limit"
+        f" ({wording.name_setting(setting)}), and waiting will not release it"
+    )
+    # A name that its owner has given up is free for any namespace once its reservation ends.
+    if kinds.is_given_up(change):
+        reason += f" before the reservation ends ({wording.name_setting('moveAfter')})"
+    return reason
+
+
+def describe_loss(loss: kinds.HandMadeLoss) -> str:
+    """Return the effect of a deletion, as in "would lose its password"."""
+    effects = []
+    if loss.settings:
+        effects.append(f"would lose {join_with_and(loss.settings)}, which pic cannot make again")
+    if loss.read_failure:
+        effects.append(f"may lose what pic failed to read ({loss.read_failure})")
+    return ", and ".join(effects)
+
+
+def describe_cost_of_approval(loss: kinds.HandMadeLoss) -> str:
+    """Return a sentence on the loss of a change that is held for another cause."""
+    if not loss.is_inherited:
+        return f"Approving deletes its resource, and {describe_loss(loss)}"
+    settings = list(loss.settings)
+    if loss.read_failure:
+        settings.append("whatever pic failed to read")
+    return f"If you approve, that namespace gets the host's resource with {join_with_and(settings)}"

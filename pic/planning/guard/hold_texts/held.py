@@ -1,0 +1,211 @@
+"""Makes the `Held` and the notice of a hold, from its change and its circumstances."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from pic.core import wording
+from pic.model.notices import Held, Notice, Reason, Verdict
+from pic.model.plan import LiveResource
+from pic.planning import block_texts
+from pic.planning.guard import kinds
+from pic.planning.guard.circumstances import HoldCircumstances
+from pic.planning.guard.hold_texts.access import describe_member_lists
+from pic.planning.guard.hold_texts.by_kind import describe_change
+from pic.planning.guard.hold_texts.common import HoldText
+from pic.planning.guard.kinds import ExposedBy, GuardedChange
+from pic.planning.guard.objections import describe_objection
+from pic.planning.guard.subjects import RecordSubject
+from pic.planning.ownership.next_register import WithheldFor
+
+_WITHHELD_FOR = {
+    WithheldFor.UNWRITABLE_PROTECTION: "pic cannot keep the old protection",
+    WithheldFor.HELD_PROTECTION: "Without this change everyone would get in",
+    WithheldFor.MISSING_LOGIN: "There is no login to keep",
+    WithheldFor.UNSEEN_LOGIN: (
+        "pic cannot see the login from the dashboard, and assumes that there is none"
+    ),
+}
+# The changes that are no widening by an annotation, and so get no objection of their own.
+_NEVER_AUTO_APPROVED = {
+    Verdict.WEAKENED: "a take-over, or the loss of a filter of an ingress controller or Gateway",
+    Verdict.MOVED: "a move to another namespace",
+    Verdict.REMOVED: "a deletion",
+    Verdict.OUTSIDE: "a deletion",
+    Verdict.RETARGETED: "a change of backends or addresses",
+    Verdict.SHADOWING: "the use of a server's name",
+    Verdict.SHARED: "the routes and filters of an ingress controller or Gateway",
+}
+
+
+def make_held(
+    change: GuardedChange,
+    circumstances: HoldCircumstances,
+    digest: str,
+    together_with: tuple[str, ...],
+) -> Held:
+    """Return a hold in the form that the plan and the reports have, with all its wordings."""
+
+    def make_variant(*, is_deployed: bool) -> Held:
+        text = describe_hold(change, circumstances, is_deployed=is_deployed, is_certain=True)
+        possible = describe_hold(change, circumstances, is_deployed=is_deployed, is_certain=False)
+        return Held(
+            host=change.subject.id,
+            verdict=change.verdict,
+            namespace=change.subject.entry.namespace,
+            old=text.old,
+            new=text.new,
+            reason=text.reason,
+            possible_reason=None if possible == text else possible.reason,
+            digest=digest,
+            together_with=together_with,
+            meanwhile=text.meanwhile or "",
+            is_withheld=_find_cause_to_withhold(change, circumstances) is not None,
+            opens=_opens_host(change),
+            member_lists=describe_member_lists(change),
+            only_drops_paths=_only_drops_paths(change),
+            may_be_rename=circumstances.may_be_rename,
+        )
+
+    held = make_variant(is_deployed=False)
+    once_blocked = make_variant(is_deployed=True)
+    if (once_blocked.reason, once_blocked.meanwhile) == (held.reason, held.meanwhile):
+        return held
+    return replace(held, once_blocked=once_blocked)
+
+
+def _opens_host(change: GuardedChange) -> bool:
+    if isinstance(change, kinds.ResourceTakeOver):
+        return any(map(_opens_host, change.included))
+    return isinstance(change, kinds.AccessChange) and change.access.opens
+
+
+def _only_drops_paths(change: GuardedChange) -> bool:
+    return isinstance(change, kinds.ResourceTakeOver) and not (change.gained or change.included)
+
+
+def describe_hold(
+    change: GuardedChange, circumstances: HoldCircumstances, *, is_deployed: bool, is_certain: bool
+) -> HoldText:
+    """Word a held change, with the state of its subject in the meantime and with advice."""
+    text = describe_change(change, is_deployed=is_deployed, is_certain=is_certain)
+    sentences = [text.reason]
+    if circumstances.needs_joint_approval:
+        sentences.append(
+            "Its digest counts only together with those of the host's other held changes"
+        )
+    if cause := _find_cause_to_withhold(change, circumstances):
+        state = "is not published"
+        if circumstances.is_declared:
+            state = block_texts.describe_block(is_deployed=is_deployed)
+        condition = "until you approve" if is_certain else "if pic holds the change"
+        sentences.append(f"{_WITHHELD_FOR[cause]}, so the host {state} {condition}")
+    if circumstances.ends_in_list_block:
+        sentences.append(
+            "With the new access, strangers would pass an address allow list of the proxy, so pic"
+            " would block the host"
+        )
+    if circumstances.admits_nobody:
+        sentences.append(
+            "The deny rules from Pangolin's dashboard refuse every visitor, since pic keeps no"
+            " allow rule that skips a login or admits someone new. Delete them there, or put a pass"
+            " rule before them"
+        )
+    sentences += _list_advice(change, circumstances)
+    meanwhile = _describe_meanwhile(change, circumstances, text, is_deployed=is_deployed)
+    return replace(text, reason=". ".join(sentences), meanwhile=meanwhile)
+
+
+def _find_cause_to_withhold(
+    change: GuardedChange, circumstances: HoldCircumstances
+) -> WithheldFor | None:
+    """Return why this hold keeps its host blocked or unpublished, if its reason has to say so."""
+    # The texts of these kinds have the state of their host already.
+    if isinstance(change, kinds.ClosingDeletion | kinds.ExposedRoutes):
+        return None
+    if circumstances.withheld_for is WithheldFor.OTHER_CAUSE:
+        return None
+    return circumstances.withheld_for
+
+
+def _list_advice(change: GuardedChange, circumstances: HoldCircumstances) -> Iterator[str]:
+    """Yield the sentences on how to do without an approval, or why that is not possible."""
+    if new_names := circumstances.new_names:
+        new_name = new_names[0] if len(new_names) == 1 else "the new name"
+        yield (
+            f"To rename it and lose nothing, change its domain to {new_name} in Pangolin's"
+            " dashboard, which needs no approval"
+        )
+    if circumstances.may_be_rename:
+        # An approval would create the new host, and pic never merges two resources.
+        yield (
+            "If this is the new name of a closed host, do not approve. Change that host's domain in"
+            " Pangolin's dashboard instead"
+        )
+    if circumstances.is_auto_approval_on:
+        why = f"it never approves {_NEVER_AUTO_APPROVED[change.verdict]}"
+        if objection := kinds.get_objection(change):
+            why = describe_objection(objection)
+        yield f"{wording.name_setting('autoApprove')} does not apply, because {why}"
+    if circumstances.passes_with_empty_rules:
+        yield 'To remove the rules without an approval, write rules: "[]"'
+
+
+def _describe_meanwhile(
+    change: GuardedChange, circumstances: HoldCircumstances, text: HoldText, *, is_deployed: bool
+) -> str | None:
+    """Return the state of a subject during its hold, where `text` has the usual one of its kind."""
+    if isinstance(change, kinds.ClosingDeletion):
+        return text.meanwhile
+    if circumstances.admits_nobody:
+        return "gets rules that admit nobody"
+    if circumstances.is_declared and circumstances.withheld_for is WithheldFor.OTHER_CAUSE:
+        return block_texts.describe_kept_block(is_deployed=is_deployed)
+    if circumstances.is_declared or not kinds.is_given_up(change):
+        return text.meanwhile
+    live = change.subject.live
+    state = "is removed" if live else "is not published"
+    if isinstance(live, LiveResource):
+        # Each target has its own text for a removed host.
+        state = live.kind.removed
+    return f"{state}, and stays reserved for {text.old}"
+
+
+def make_hold_notice(change: GuardedChange, held: Held) -> Notice:
+    """Return the notice that tells the owner of a source about a hold, given its `Held`."""
+    message = _word_notice(change, held, is_deployed=False)
+    once_blocked = _word_notice(change, held.once_blocked or held, is_deployed=True)
+    return Notice(
+        reason=Reason.LEFT_OUTSIDE if change.verdict is Verdict.OUTSIDE else Reason.HELD,
+        about=change.subject.about,
+        message=message,
+        host=held.host,
+        once_blocked=None if once_blocked == message else once_blocked,
+    )
+
+
+def _word_notice(change: GuardedChange, held: Held, *, is_deployed: bool) -> str:
+    if held.is_withheld:
+        return f"the change to {held.host} is held: {held.reason}"
+    match change:
+        case kinds.HandMadeDeletion() | kinds.PrivateReplacement():
+            return f"{held.host} {held.meanwhile}: {held.reason}"
+        case kinds.ExposedRoutes(exposed_by=ExposedBy.NEW_ROUTE):
+            state = block_texts.describe_kept_block(is_deployed=is_deployed)
+        case _:
+            state = f"{_choose_notice_verb(change)} {held.old}"
+    return f"{held.host} {state}: {held.reason}. The change is held until you approve it"
+
+
+def _choose_notice_verb(change: GuardedChange) -> str:
+    """Return the words between the subject and its old value in the notice of a held change."""
+    if change.verdict is Verdict.WEAKENED:
+        return "keeps its"
+    # The old value of these verdicts is a state, as in "stays unpublished".
+    if change.verdict in (Verdict.SHADOWING, Verdict.SHARED):
+        return "stays"
+    if kinds.is_given_up(change) or change.subject.live is None:
+        return "is reserved for"
+    is_address = isinstance(change.subject, RecordSubject) and change.verdict is not Verdict.MOVED
+    if is_address or change.verdict is Verdict.RETARGETED:
+        return "stays at"
+    return "stays in"
