@@ -365,15 +365,24 @@ def format_secrets(names: Iterable[str]) -> str:
     return " and ".join(f"Secret {name}" for name in sorted(set(names)))
 
 
-def format_lost_barriers(tokens: Iterable[str]) -> str:
-    """Return the old value of a host that loses `LOGIN`, `BLOCK` or both."""
-    return " and ".join(tokens)
-
-
 def format_wider_access(parts: Iterable[str], tokens: Iterable[str]) -> tuple[str, str]:
     """Return both values for some widenings, such as `roles` and `role Devs added`."""
     kept = dict.fromkeys(_KEPT_PROTECTIONS[part] for part in parts)
     return " and ".join(kept), ", ".join(tokens)
+
+
+def format_members_cell(members_by_part: Iterable[tuple[str, Iterable[str]]]) -> str:
+    """Return a comment's cell with some lists, such as `roles: Devs, Ops; users: none`."""
+    return "; ".join(
+        f"{_KEPT_PROTECTIONS[part]}: {', '.join(sorted(members)) or 'none'}"
+        for part, members in members_by_part
+    )
+
+
+def format_rules_cell(rules: Iterable[tuple[str, bool]]) -> str:
+    """Return a comment's cell that says of each rule whether the host has it."""
+    states = (f"with {rule}" if is_present else f"without {rule}" for rule, is_present in rules)
+    return f"rules {', '.join(states)}"
 
 
 def format_visibility_change(

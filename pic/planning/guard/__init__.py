@@ -18,7 +18,8 @@ Begin with `judge`, which has the steps in their order:
 - `holds` undoes the other changes, and `hold_marks` keeps them held in later runs.
 - `protectors` finds the sources of each kept or held host, by which `hosts.narrowing` narrows it.
   `temporary_blocks` blocks a host that would be public although its sources ask for protection.
-- `hold_texts` words each hold from its facts and its `circumstances`.
+- `hold_texts` words each hold from its facts and its `circumstances`. `compared_cells` has the
+  old and the new value that reports show.
 
 `refusals` stops a whole run, and `refused_run` keeps all hosts of such a run.
 `register_capacity` leaves out the hosts that do not fit into the register.

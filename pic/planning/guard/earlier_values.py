@@ -83,7 +83,7 @@ def _format_widenings(
     tokens = [widening.token for widening in widenings]
     declared = format_digest_token(change.access.planned.spec.policy)
     if isinstance(change, kinds.LostLoginOrBlock):
-        return formats.format_lost_barriers(tokens), declared
+        return formats.join_names(tokens), declared
     if changes_visibility:
         is_private = change.access.wanted.private
         return formats.format_visibility_change(tokens, declared, is_private=is_private)

@@ -4,9 +4,11 @@ Every text comes from `pic.model.formats`, and none from `hold_texts`. A change 
 module voids the approvals that users have been given.
 """
 
+from collections.abc import Callable
 from typing import assert_never
 
 from pic.model import formats
+from pic.model.access_control.policy import AccessPolicy
 from pic.model.notices import make_digest
 from pic.model.plan import Record, Resource
 from pic.planning.guard import kinds
@@ -16,12 +18,19 @@ from pic.planning.hosts import protections
 from pic.planning.ownership import moves
 
 
-def format_difference(change: GuardedChange) -> tuple[str, str]:  # noqa: C901, PLR0911, PLR0912 - one flat case for each kind
+def format_difference(change: GuardedChange) -> tuple[str, str]:
     """Return the old and the new value of a change, as its digest hashes them."""
+    return format_values(change, protections.describe_for_digest)
+
+
+def format_values(  # noqa: C901, PLR0911, PLR0912 - one flat case for each kind
+    change: GuardedChange, format_access: Callable[[AccessPolicy], str]
+) -> tuple[str, str]:
+    """Return the old and the new value of a change, in which `format_access` names each policy."""
     match change:
         case kinds.HostMove():
-            old_access = protections.describe_for_digest(change.old_access)
-            new_access = protections.describe_for_digest(change.new_access)
+            old_access = format_access(change.old_access)
+            new_access = format_access(change.new_access)
             return (
                 formats.format_ownership(change.old_owners, old_access, change.subject.stack),
                 formats.format_ownership(change.new_owners, new_access),
@@ -34,12 +43,14 @@ def format_difference(change: GuardedChange) -> tuple[str, str]:  # noqa: C901, 
         case kinds.TunnelMove():
             return change.old_tunnel, change.new_tunnel
         case kinds.ForeignSecrets():
-            return _format_place(change.subject), formats.format_secrets(change.secrets.values())
+            return _format_place(change.subject, format_access), formats.format_secrets(
+                change.secrets.values()
+            )
         case kinds.ServerNameUse():
             return formats.UNPUBLISHED, _format_new_place(change.planned)
         case kinds.LostLoginOrBlock():
-            lost = formats.format_lost_barriers(widening.token for widening in change.widenings)
-            return lost, protections.describe_for_digest(change.access_after)
+            lost = formats.join_names(widening.token for widening in change.widenings)
+            return lost, format_access(change.access_after)
         case kinds.WiderAccess():
             return formats.format_wider_access(
                 [widening.part for widening in change.widenings],
@@ -48,7 +59,7 @@ def format_difference(change: GuardedChange) -> tuple[str, str]:  # noqa: C901, 
         case kinds.VisibilityChange():
             return formats.format_visibility_change(
                 [widening.token for widening in change.widenings],
-                protections.describe_for_digest(change.access.wanted),
+                format_access(change.access.wanted),
                 is_private=change.access.wanted.private,
             )
         case kinds.BackendChange():
@@ -60,7 +71,7 @@ def format_difference(change: GuardedChange) -> tuple[str, str]:  # noqa: C901, 
         case kinds.AddressChange():
             return change.old_address, change.new_address
         case kinds.ResourceTakeOver():
-            included = [new for _, new in map(format_difference, change.included)]
+            included = [format_values(other, format_access)[1] for other in change.included]
             return formats.format_take_over(change.gained, change.dropped, included)
         case (
             kinds.AwaitedRemoval()
@@ -71,7 +82,7 @@ def format_difference(change: GuardedChange) -> tuple[str, str]:  # noqa: C901, 
             | kinds.HandMadeDeletion()
             | kinds.PrivateReplacement()
         ):
-            return _format_place(change.subject), ""
+            return _format_place(change.subject, format_access), ""
         case kinds.ProxyDetour():
             live_proxy = change.proxy if change.subject.live else None
             backends = moves.describe_backends(change.planned.spec)
@@ -115,11 +126,11 @@ def list_lost_settings(loss: kinds.HandMadeLoss) -> tuple[str, ...]:
     return loss.settings
 
 
-def _format_place(subject: Subject) -> str:
+def _format_place(subject: Subject, format_access: Callable[[AccessPolicy], str]) -> str:
     """Return the owners and the access of a host, or the address of a DNS record."""
     if isinstance(subject, RecordSubject):
         return subject.live_address
-    access = protections.describe_for_digest(subject.approved)
+    access = format_access(subject.approved)
     return formats.format_ownership(subject.known_owners, access)
 
 

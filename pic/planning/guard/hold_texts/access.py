@@ -4,42 +4,27 @@ from collections.abc import Sequence
 
 from pic.core import wording
 from pic.model.access_control.access import ALLOW, CREDENTIALS, DENY, AccessRule
-from pic.model.access_control.policy import MEMBERS, SECRETS, AccessPolicy, Part
-from pic.model.access_control.rule_lists import RuleAdded, RuleRemoved
-from pic.model.access_control.widening import Widening
+from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.names import INGRESS
 from pic.model.register import Barrier
 from pic.planning.guard import kinds
+from pic.planning.guard.compared_cells import format_old_and_new
 from pic.planning.guard.hold_texts.common import HoldText, describe_earlier_hold, join_reasons
-from pic.planning.hosts import protections
 from pic.planning.ownership import change_reasons
 from pic.planning.sources import annotations
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN, SECRET_REFS
 
 _LOST = {Part.SSO: "login", Part.BLOCKED: "access block"}
-# The protection that stays while any other widening of a part is held.
-_STAYS = {
-    Part.ROLES: "roles",
-    Part.USERS: "users",
-    Part.EMAILS: "whitelist",
-    Part.RULES: "rules",
-    **dict.fromkeys((*SECRETS, Part.SSO, Part.LINKS, Part.CLIENTS), "login methods"),
-    Part.PRIVATE: "private visibility",
-    Part.ENABLED: "disabled state",
-    Part.CERTIFICATE: "client certificate",
-    Part.SHARED: "shared policy",
-}
 
 
 def describe_lost_login_or_block(change: kinds.LostLoginOrBlock) -> HoldText:
     """Word the end of a host's last login method, of its block, or of both."""
-    lost = " and ".join(_LOST[widening.part] for widening in change.widenings)
     if change.is_behind_proxy and not kinds.ends_login(change):
         reason = _explain_lost_block_at_proxy(change)
     elif change.subject.is_new_second_name:
         reason = _explain_second_name(change)
     else:
-        reason = _explain_lost_login_or_block(change, lost)
+        reason = _explain_lost_login_or_block(change)
         if change.access.lacks_required_login:
             reason += f". Without a login, {PREFIX}{REQUIRE_LOGIN} blocks the host"
         reason = _with_unmanaged_loss(reason, change)
@@ -47,15 +32,12 @@ def describe_lost_login_or_block(change: kinds.LostLoginOrBlock) -> HoldText:
         setting = wording.name_setting("defaultLogin")
         reason = f"the login came from {setting}, which is now off, and {reason}"
     return HoldText(
-        old=lost,
-        new=protections.describe_policy(change.access_after),
-        reason=_with_judgement(reason, change),
-        meanwhile=_describe_kept_credentials(change),
+        reason=_with_judgement(reason, change), meanwhile=_describe_kept_credentials(change)
     )
 
 
-def _explain_lost_login_or_block(change: kinds.LostLoginOrBlock, lost: str) -> str:
-    """Return which annotations the sources have dropped, or else that none asks for `lost`."""
+def _explain_lost_login_or_block(change: kinds.LostLoginOrBlock) -> str:
+    """Return which annotations the sources have dropped, or else that none asks for them."""
     host = change.subject
     planned = change.access.planned
     sources = change.access.sources
@@ -69,6 +51,7 @@ def _explain_lost_login_or_block(change: kinds.LostLoginOrBlock, lost: str) -> s
         keys = " and ".join(f"{PREFIX}{name}" for name in names)
         reason = f"{source.title} no longer has the {noun} {keys}"
     else:
+        lost = " and ".join(_LOST[widening.part] for widening in change.widenings)
         source_kinds = sorted({owner.about.kind for owner in planned.owners}) or [INGRESS]
         reason = f"no {' or '.join(source_kinds)} asks for the {lost}"
         if details := change_reasons.explain_missing_annotations(planned, sources, missing).text:
@@ -123,28 +106,19 @@ def describe_wider_access(
     change: kinds.WiderAccess | kinds.VisibilityChange, *, is_certain: bool
 ) -> HoldText:
     """Word widenings such as a new role, a removed rule, or the end of a private visibility."""
-    parts = [widening.part for widening in change.widenings]
-    staying = dict.fromkeys(_STAYS[part] for part in parts)
-    old = " and ".join(staying)
-    new = ", ".join(widening.token for widening in change.widenings)
-    if isinstance(change, kinds.VisibilityChange):
-        # This one approval covers all of the new access, so the hold must name that access.
-        access = protections.describe_policy(change.access.wanted)
-        if change.access.wanted.private:
-            old, new = "login on the internet", f"{new} ({access})"
-        else:
-            old, new = _STAYS[Part.PRIVATE], f"{new} (on the internet: {access})"
+    parts = dict.fromkeys(widening.part for widening in change.widenings)
     meanwhile = None
     if all(part in MEMBERS for part in parts):
         # A login for administrators has no roles or users that it could keep.
-        meanwhile = f"lets in no further {' or '.join(staying)}"
-    reason = _with_judgement(_explain_wider_access(change, new, is_certain=is_certain), change)
-    return HoldText(old=old, new=new, reason=reason, meanwhile=meanwhile)
+        meanwhile = f"lets in no further {' or '.join(parts)}"
+    reason = _with_judgement(_explain_wider_access(change, is_certain=is_certain), change)
+    return HoldText(reason=reason, meanwhile=meanwhile)
 
 
 def _explain_wider_access(
-    change: kinds.WiderAccess | kinds.VisibilityChange, new: str, *, is_certain: bool
+    change: kinds.WiderAccess | kinds.VisibilityChange, *, is_certain: bool
 ) -> str:
+    _, new = format_old_and_new(change)
     remarks = dict.fromkeys(widening.remark for widening in change.widenings if widening.remark)
     reason = "; ".join((f"more visitors would get in: {new}", *remarks))
     edits = []
@@ -228,40 +202,3 @@ def _explain_second_name(change: kinds.AccessChange) -> str:
     if entry.bypassed is Barrier.ADDRESS_LIST:
         reason += f", or repeat the list in {PREFIX}rules"
     return reason
-
-
-def describe_member_lists(change: kinds.GuardedChange) -> tuple[str, ...]:
-    """Return the old and the new lists, such as `roles: Devs`; nothing if they do not say all."""
-    if not isinstance(change, kinds.WiderAccess | kinds.VisibilityChange):
-        return ()
-    before, after = change.subject.approved, change.access.wanted
-    parts = dict.fromkeys(widening.part for widening in change.widenings)
-    if before.private != after.private or before.sso != after.sso:
-        return ()
-    if list(parts) == [Part.RULES] and not before.get_unread_reason(Part.RULES):
-        return _describe_rule_sides(change.widenings)
-    if any(part not in (*MEMBERS, Part.EMAILS) or before.get_unread_reason(part) for part in parts):
-        return ()
-
-    def describe_list(policy: AccessPolicy, part: Part) -> str:
-        members = ", ".join(sorted(getattr(policy, part) or ()))
-        return f"{_STAYS[part]}: {members or 'none'}"
-
-    return tuple("; ".join(describe_list(side, part) for part in parts) for side in (before, after))
-
-
-def _describe_rule_sides(found: Sequence[Widening]) -> tuple[str, ...]:
-    """Return the added and removed rules, as before and as after; nothing for any other edit."""
-    # A run may narrow the whole list between a review and its approval, but not these rules.
-    before, after = [], []
-    for widening in found:
-        match widening.edit:
-            case RuleAdded(rule):
-                before.append(f"without {rule}")
-                after.append(f"with {rule}")
-            case RuleRemoved(rule):
-                before.append(f"with {rule}")
-                after.append(f"without {rule}")
-            case _:
-                return ()
-    return f"rules {', '.join(before)}", f"rules {', '.join(after)}"

@@ -1,6 +1,6 @@
 """Words the holds of changes at an ingress controller or a Gateway."""
 
-from typing import TYPE_CHECKING, assert_never
+from typing import TYPE_CHECKING
 
 from pic.planning import block_texts
 from pic.planning.guard import kinds
@@ -12,17 +12,13 @@ from pic.planning.ownership import moves
 if TYPE_CHECKING:
     from pic.planning.guard.proxies.unapproved import Unapproved
 
-_UNPUBLISHED = "unpublished state"
-
 
 def describe_detour(detour: kinds.ProxyDetour) -> HoldText:
     """Word a new backend that lacks filters of the old proxy."""
     filters = " and ".join(detour.filters)
     backends = moves.describe_backends(detour.planned.spec)
     return HoldText(
-        old=f"way through {detour.proxy}" if detour.subject.live else _UNPUBLISHED,
-        new=f"{backends} without {filters}",
-        reason=f"the host would lead to {backends}, so visitors would no longer pass {filters}",
+        reason=f"the host would lead to {backends}, so visitors would no longer pass {filters}"
     )
 
 
@@ -30,9 +26,7 @@ def describe_lost_filter(change: kinds.LostProxyFilter) -> HoldText:
     """Word the loss of a login or another filter at a proxy."""
     filters = " and ".join(change.filters) or "a login"
     return HoldText(
-        old="protection" if change.subject.live else _UNPUBLISHED,
-        new="public",
-        reason=f"the proxy no longer has {filters} in front of {' and '.join(change.routes)}",
+        reason=f"the proxy no longer has {filters} in front of {' and '.join(change.routes)}"
     )
 
 
@@ -42,25 +36,12 @@ def describe_exposed_routes(change: kinds.ExposedRoutes, *, is_deployed: bool) -
     reason = describe_unapproved(unapproved, "would also expose")
     if change.second_name:
         reason = join_reasons(reason, describe_lost_login_or_block(change.second_name).reason)
-    proxy = "ingress controller" if unapproved.virtual_host.proxy.classes else "Gateway"
     meanwhile = None
-    match change.exposed_by:
-        case ExposedBy.NEW_BACKEND:
-            old = f"away from the {proxy}"
-        case ExposedBy.NEW_OWNERS:
-            old = f"away from the {proxy}"
-            meanwhile = "stays with its present owners"
-        case ExposedBy.OPENING:
-            old = "as closed as it is"
-        case ExposedBy.NEW_ROUTE:
-            old = "blocked"
-            meanwhile = block_texts.describe_kept_block(is_deployed=is_deployed)
-        case ExposedBy.PRESENT_STATE:
-            old = ""
-        case _:
-            assert_never(change.exposed_by)
-    tokens = dict.fromkeys(exposed.token for exposed in unapproved.items)
-    return HoldText(old=old, new=", ".join(tokens), reason=reason, meanwhile=meanwhile)
+    if change.exposed_by is ExposedBy.NEW_OWNERS:
+        meanwhile = "stays with its present owners"
+    elif change.exposed_by is ExposedBy.NEW_ROUTE:
+        meanwhile = block_texts.describe_kept_block(is_deployed=is_deployed)
+    return HoldText(reason=reason, meanwhile=meanwhile)
 
 
 def describe_unapproved(

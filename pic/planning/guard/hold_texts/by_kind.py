@@ -37,10 +37,8 @@ def _describe_kind(change: kinds.GuardedChange, *, is_deployed: bool, is_certain
             return access.describe_lost_login_or_block(change)
         case kinds.WiderAccess() | kinds.VisibilityChange():
             return access.describe_wider_access(change, is_certain=is_certain)
-        case kinds.BackendChange():
-            return backends.describe_backend_change(change)
-        case kinds.AddressChange():
-            return backends.describe_address_change(change)
+        case kinds.BackendChange() | kinds.AddressChange():
+            return backends.describe_retargeting(change)
         case kinds.ResourceTakeOver():
             included = list(map(describe_included, change.included))
             return backends.describe_take_over(change, included)

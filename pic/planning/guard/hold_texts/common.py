@@ -1,13 +1,10 @@
 """Has the phrases that the holds of several kinds share."""
 
-from collections.abc import Sequence
 from dataclasses import dataclass
 
 from pic.core import wording
 from pic.core.text import join_with_and
 from pic.planning.guard import kinds
-from pic.planning.guard.subjects import RecordSubject, Subject
-from pic.planning.hosts import protections
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -15,15 +12,11 @@ class HoldText:
     """The wording of one held change.
 
     Attributes:
-        old: The value that stays, such as `shop (login)`.
-        new: The value that would come in its place; empty for nothing.
         reason: Why the change is held, as a sentence without its end.
         meanwhile: The state of the subject during the hold, such as "stays as it is"; None if
-            `Held.outcome` can tell it from the verdict and `old`.
+            `Held.outcome` can tell it from the verdict and the old value.
     """
 
-    old: str
-    new: str
     reason: str
     meanwhile: str | None = None
 
@@ -31,21 +24,6 @@ class HoldText:
 def join_reasons(*reasons: str) -> str:
     """Return several reasons for one hold as one text."""
     return ". Besides, ".join(reasons)
-
-
-def describe_ownership(owners: Sequence[str], state: str, stack: str = "") -> str:
-    """Return a text such as `shop (login)`. `stack` is empty for this stack."""
-    names = " and ".join(owners) if owners else "an unknown namespace"
-    if stack:
-        names += f" of stack {stack}"
-    return f"{names} ({state})"
-
-
-def describe_place(subject: Subject) -> str:
-    """Return the owners and the access of a host, or the address of a DNS record."""
-    if isinstance(subject, RecordSubject):
-        return subject.live_address
-    return describe_ownership(subject.known_owners, protections.describe_policy(subject.approved))
 
 
 def describe_earlier_hold(change: kinds.GuardedChange, setting: str) -> str:

@@ -9,7 +9,7 @@ from pic.model.plan import LiveResource
 from pic.planning import block_texts
 from pic.planning.guard import kinds
 from pic.planning.guard.circumstances import HoldCircumstances
-from pic.planning.guard.hold_texts.access import describe_member_lists
+from pic.planning.guard.compared_cells import format_member_lists, format_old_and_new
 from pic.planning.guard.hold_texts.by_kind import describe_change
 from pic.planning.guard.hold_texts.common import HoldText
 from pic.planning.guard.kinds import ExposedBy, GuardedChange
@@ -44,6 +44,7 @@ def make_held(
     together_with: tuple[str, ...],
 ) -> Held:
     """Return a hold in the form that the plan and the reports have, with all its wordings."""
+    old, new = format_old_and_new(change)
 
     def make_variant(*, is_deployed: bool) -> Held:
         text = describe_hold(change, circumstances, is_deployed=is_deployed, is_certain=True)
@@ -52,8 +53,8 @@ def make_held(
             host=change.subject.id,
             verdict=change.verdict,
             namespace=change.subject.entry.namespace,
-            old=text.old,
-            new=text.new,
+            old=old,
+            new=new,
             reason=text.reason,
             possible_reason=None if possible == text else possible.reason,
             digest=digest,
@@ -61,7 +62,7 @@ def make_held(
             meanwhile=text.meanwhile or "",
             is_withheld=_find_cause_to_withhold(change, circumstances) is not None,
             opens=_opens_host(change),
-            member_lists=describe_member_lists(change),
+            member_lists=format_member_lists(change),
             only_drops_paths=_only_drops_paths(change),
             may_be_rename=circumstances.may_be_rename,
         )
@@ -167,7 +168,8 @@ def _describe_meanwhile(
     if isinstance(live, LiveResource):
         # Each target has its own text for a removed host.
         state = live.kind.removed
-    return f"{state}, and stays reserved for {text.old}"
+    old_owner, _ = format_old_and_new(change)
+    return f"{state}, and stays reserved for {old_owner}"
 
 
 def make_hold_notice(change: GuardedChange, held: Held) -> Notice:

@@ -1,19 +1,15 @@
 """Words the holds of changes by which a namespace gains control of a name."""
 
-from pic.model.plan import Record
 from pic.planning.guard import kinds
 from pic.planning.guard.hold_texts.common import (
     HoldText,
     describe_earlier_hold,
-    describe_ownership,
-    describe_place,
     join_reasons,
 )
-from pic.planning.hosts import protections
 
 
 def describe_host_move(move: kinds.HostMove) -> HoldText:
-    """Word the move of a host, as from `shop (login)` to `blog (public)`."""
+    """Word the move of a host."""
     reason = f"{move.source.title} asks for the host from another namespace"
     if move.new_tenants:
         tenants = " and ".join(move.new_tenants)
@@ -23,30 +19,18 @@ def describe_host_move(move: kinds.HostMove) -> HoldText:
             ". This run deletes the old resource. The next run needs no approval if the settings"
             " allow the move"
         )
-    old_access = protections.describe_policy(move.old_access)
-    return HoldText(
-        old=describe_ownership(move.old_owners, old_access, move.subject.stack),
-        new=describe_ownership(move.new_owners, protections.describe_policy(move.new_access)),
-        reason=_with_history(reason, move),
-    )
+    return HoldText(reason=_with_history(reason, move))
 
 
 def describe_record_move(move: kinds.RecordMove) -> HoldText:
     """Word the move of a DNS record."""
-    record = move.subject
     reason = f"{move.source.title} asks for the record from another namespace"
-    return HoldText(
-        old=describe_ownership(record.owners, record.entry.ip, record.stack),
-        new=describe_ownership([move.new_namespace], move.new_address),
-        reason=_with_history(reason, move),
-    )
+    return HoldText(reason=_with_history(reason, move))
 
 
 def describe_tunnel_move(move: kinds.TunnelMove) -> HoldText:
     """Word the change to a tunnel of another namespace."""
     return HoldText(
-        old=move.old_tunnel,
-        new=move.new_tunnel,
         reason=_with_history("the new tunnel is in another namespace", move),
         meanwhile=f"stays with {move.old_tunnel}",
     )
@@ -56,25 +40,17 @@ def describe_foreign_secrets(change: kinds.ForeignSecrets) -> HoldText:
     """Word the use of another namespace's Secrets."""
     secrets = " and ".join(f"Secret {name}" for name in sorted(set(change.secrets.values())))
     reason = f"a route of another namespace asks that {secrets} decides who gets in"
-    return HoldText(
-        old=describe_place(change.subject), new=secrets, reason=_with_history(reason, change)
-    )
+    return HoldText(reason=_with_history(reason, change))
 
 
 def describe_server_name_use(change: kinds.ServerNameUse) -> HoldText:
     """Word a new host or DNS record with the name of a server."""
-    planned = change.planned
-    owner = planned.owners[0]
-    if isinstance(planned, Record):
-        new = describe_ownership([owner.namespace], planned.ip)
-    else:
-        access = protections.format_digest_token(planned.spec.policy)
-        new = describe_ownership([planned.namespace], access)
+    owner = change.planned.owners[0]
     reason = (
         f"{owner.about.title} asks for the name of {change.server.label}, so it could receive pic's"
         " requests and credentials"
     )
-    return HoldText(old="unpublished", new=new, reason=reason)
+    return HoldText(reason=reason)
 
 
 def _with_history(reason: str, change: kinds.ControlChange) -> str:

@@ -10,7 +10,6 @@ from pic.planning.guard import kinds
 from pic.planning.guard.hold_texts.common import (
     HoldText,
     describe_loss,
-    describe_place,
     join_reasons,
 )
 from pic.planning.guard.subjects import RecordSubject, Subject
@@ -24,7 +23,7 @@ def describe_removal(removal: kinds.PlainRemoval, *, is_deployed: bool) -> HoldT
     elif isinstance(removal, kinds.AwaitedRemoval):
         meanwhile = "stays as it is"
     reason = _explain_removal(removal)
-    return HoldText(old=describe_place(removal.subject), new="", reason=reason, meanwhile=meanwhile)
+    return HoldText(reason=reason, meanwhile=meanwhile)
 
 
 def _explain_removal(removal: kinds.PlainRemoval) -> str:
@@ -110,6 +109,4 @@ def _describe_closing(
     meanwhile = block_texts.describe_closure(is_deployed=is_deployed)
     if deletion.is_run_refused:
         meanwhile = "stays as it is. Lifting the refusal closes it, and does not delete it"
-    return HoldText(
-        old=describe_place(deletion.subject), new="", reason=reason, meanwhile=meanwhile
-    )
+    return HoldText(reason=reason, meanwhile=meanwhile)
