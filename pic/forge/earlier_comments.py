@@ -1,6 +1,6 @@
 """Reads the reports and comments of earlier releases, which open pull requests still have."""
 
-from pic.model import earlier_digests
+from pic.model import earlier_digests, stored_holds
 from pic.model.notices import Held, Verdict
 from pic.report.layout import markup
 from pic.report.plans import change_rows, markdown
@@ -23,6 +23,7 @@ def _upgrade_row(line: str) -> str:
         case ["", host, verdict, old, new, why, digest, ""] if verdict in list(Verdict):
             host, old, new, digest = map(_parse_cell, (host, old, new, digest))
             held = Held(host, Verdict(verdict), "", old=old, new=new, reason="", digest=digest)
+            held = stored_holds.restore_facts(held)
             return markup.format_row(
                 [*markdown.format_fact_cells(change_rows.build_held_row(held)), why]
             )

@@ -227,9 +227,7 @@ def _build_sections(shown: ExposureReport, review: Review | None) -> Sequence[Se
         return list(tables.build_notice_sections("Other notices", shown.notices))
     if not (review.all_sources and review.sources):
         return []
-    section = accounts.build_section(review.sources)
-    if review.hold_doubt:
-        section = possible_holds.reword_sources(section)
+    section = accounts.build_section(review.sources, is_certain=not review.hold_doubt)
     return [tables.fold_long_section(section)]
 
 

@@ -14,6 +14,7 @@ from pic.cluster.status import StatusReport, StatusRow
 from pic.core.dataclass_json import restore
 from pic.core.errors import FailureClass, TargetError
 from pic.core.json_values import MalformedError, as_map, as_maps, as_str
+from pic.model import stored_holds
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Ending, format_approval_digests
 from pic.model.read_failures import ReadFailure
@@ -24,7 +25,14 @@ from pic.report.plans.offers import Offer
 # It changes only if a reader of an earlier release would misread the document.
 VERSION = 1
 _LARGEST_JSON = 256 * 2**20
-_NOT_STORED = ("repeats", "member_lists", "once_blocked", "possible_reason", "possible_message")
+_NOT_STORED = (
+    "repeats",
+    "member_lists",
+    "ends_as_public",
+    "once_blocked",
+    "possible_reason",
+    "possible_message",
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,7 +113,8 @@ def load(content: bytes) -> Status:
         raise MalformedError(f"it has the format {document.get('version')!r}")
     status = restore(Status, document.get("status"))
     stored = as_map(document["status"], "status")
-    shown = replace(status.shown, unread=read_failures)
+    held = tuple(map(stored_holds.restore_facts, status.shown.held))
+    shown = replace(status.shown, held=held, unread=read_failures)
     if stored.get("is_quick"):
         shown = replace(
             shown, report=StatusReport(tuple(map(_upgrade_legacy_row, shown.report.rows)))

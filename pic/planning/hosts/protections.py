@@ -35,6 +35,11 @@ def serialise_policy(policy: AccessPolicy) -> list[object]:
     return [switches, visitors, secrets, [rule.written for rule in policy.rules]]
 
 
+def is_public(policy: AccessPolicy) -> bool:
+    """Say whether a policy has no protection at all, even if its host is disabled for now."""
+    return not policy.blocked and replace(policy, enabled=True).widest_level is AccessLevel.PUBLIC
+
+
 def describe_policy(policy: AccessPolicy) -> str:
     """Return the text for a policy in a report, such as "private" or "public"."""
     # The `level` of a blocked or disabled host says only that, and not whether it has a login.

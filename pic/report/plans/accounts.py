@@ -30,6 +30,7 @@ from pic.planning.host_views import (
 )
 from pic.report.layout.blocks import format_count
 from pic.report.layout.sections import Column, Section
+from pic.report.plans import possible_holds
 
 ABSENT = "-"
 # The states of a host that the plan exposes, but that pic has not seen live.
@@ -104,8 +105,11 @@ def _describe_misspelt_classes(sources: Sequence[SourceAccount]) -> list[str]:
     return [make_visible(message) for message in dict.fromkeys(messages)]
 
 
-def build_section(sources: Sequence[SourceAccount]) -> Section:
-    """Return a table with a row for each Ingress. Rows that need a user's attention come first."""
+def build_section(sources: Sequence[SourceAccount], *, is_certain: bool = True) -> Section:
+    """Return a table with a row for each Ingress. Rows that need a user's attention come first.
+
+    `is_certain` says whether a deployment would hold the changes that the plan holds.
+    """
     columns = (
         Column("Ingress"),
         Column("Ending", literal=False),
@@ -117,7 +121,7 @@ def build_section(sources: Sequence[SourceAccount]) -> Section:
     return Section(
         "Ingresses",
         columns,
-        tuple(map(_build_row, ordered)),
+        tuple(_build_row(source, is_certain=is_certain) for source in ordered),
         tuple(source.about.namespace for source in ordered),
     )
 
@@ -128,17 +132,16 @@ def _rank_source(source: SourceAccount) -> tuple[int, bool, tuple[str, str]]:
     return list(Ending).index(source.ending), not misspelt, (about.namespace, about.name)
 
 
-def _build_row(source: SourceAccount) -> tuple[str | None, ...]:
+def _build_row(source: SourceAccount, *, is_certain: bool) -> tuple[str | None, ...]:
     hosts = ", ".join(outcome.host for outcome in source.hosts if outcome.host)
     name = f"{source.about.short} ({source.origin})" if source.origin else source.about.short
     stop = source.stop
-    return (
-        name,
-        describe_source_state(source, ALL_LIVE),
-        hosts or None,
-        stop.name or None,
-        stop.message or None,
-    )
+    state = describe_source_state(source, ALL_LIVE)
+    why = stop.message or None
+    if state == Ending.HELD and not is_certain:
+        state = possible_holds.LABEL
+        why = stop.possible_message or stop.message
+    return name, state, hosts or None, stop.name or None, why
 
 
 def build_plain_rows(rows: Section) -> list[dict[str, str]]:

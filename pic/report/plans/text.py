@@ -109,9 +109,7 @@ def render_sources(rows: Sequence[SourceAccount], view: View, *, doubts_holds: b
     """Return the outcome of each Ingress as a table; empty unless a reader wants to see it."""
     if not view.sources:
         return ""
-    section = accounts.build_section(rows)
-    if doubts_holds:
-        section = possible_holds.reword_sources(section)
+    section = accounts.build_section(rows, is_certain=not doubts_holds)
     return render_table(accounts.build_plain_rows(section), view.width)
 
 

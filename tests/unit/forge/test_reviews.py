@@ -33,6 +33,7 @@ ADMIN = Held(
     "",
     old="login",
     new="public",
+    ends_as_public=True,
     reason="",
     digest="d7b50cab26311d56",
 )
@@ -45,7 +46,14 @@ BLOG = Held(
     reason="",
     digest="652526350ad21402",
 )
-UNSEEN = replace(ADMIN, host="bank.example.com", verdict=Verdict.REMOVED, new="", digest="1" * 16)
+UNSEEN = replace(
+    ADMIN,
+    host="bank.example.com",
+    verdict=Verdict.REMOVED,
+    new="",
+    digest="1" * 16,
+    ends_as_public=False,
+)
 # Open pull requests have rows like this one, so its words must keep their meaning.
 ROW = f"| `bank.example.com` | removed (held) `{UNSEEN.digest}` | login | — | Why. |"
 EARLIER = Path(__file__).parents[1] / "data" / "comments"

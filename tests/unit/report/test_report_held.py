@@ -25,6 +25,7 @@ WEAKENED = Held(
     "shop",
     old="login and access block",
     new="public",
+    ends_as_public=True,
     reason="no Ingress asks for its login and access block any more",
     digest="00000000000000a1",
 )
@@ -37,6 +38,7 @@ ALL = (
         "team",
         old="team (login)",
         new="shop (public)",
+        ends_as_public=True,
         reason="Ingress shop/blog of another namespace claims it",
         digest="00000000000000a2",
     ),
@@ -145,7 +147,9 @@ def test_a_comment_has_one_table_and_one_command_for_all_its_held_changes() -> N
 
 
 def test_a_change_that_the_table_shortens_is_approved_by_hand() -> None:
-    odd = replace(WEAKENED, host="odd.example.com", new="role x " * 99, digest="1" * 16)
+    odd = replace(
+        WEAKENED, host="odd.example.com", new="role x " * 99, digest="1" * 16, ends_as_public=False
+    )
 
     comment = posted(reviewed(WEAKENED, odd))
 
@@ -232,7 +236,7 @@ def test_a_record_that_waits_does_not_count_as_one_whose_ingress_is_unclear() ->
 
 
 def test_the_last_line_counts_the_held_hosts_that_would_become_public() -> None:
-    still_closed = replace(WEAKENED, host="intern.example.com", new="login")
+    still_closed = replace(WEAKENED, host="intern.example.com", new="login", ends_as_public=False)
 
     assert "1 host would become PUBLIC if approved" in summary.format_totals(
         reviewed(WEAKENED, still_closed)

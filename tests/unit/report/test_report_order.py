@@ -67,6 +67,7 @@ def everything() -> Review:
                 "prod",
                 old="login",
                 new="public",
+                ends_as_public=True,
                 reason="why",
                 digest="0a",
             ),

@@ -379,6 +379,7 @@ def test_each_held_change_is_logged_once_and_again_after_it_has_gone() -> None:
         "prod",
         old="login",
         new="public",
+        ends_as_public=True,
         reason="why",
         digest="11" * 8,
     )

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.model.notices import Held, Notice, Reason, Verdict
-from pic.model.plan import LiveResource
+from pic.model.plan import LiveResource, Resource
 from pic.planning import block_texts
 from pic.planning.guard import kinds
 from pic.planning.guard.circumstances import HoldCircumstances
@@ -15,6 +15,7 @@ from pic.planning.guard.hold_texts.common import HoldText
 from pic.planning.guard.kinds import ExposedBy, GuardedChange
 from pic.planning.guard.objections import describe_objection
 from pic.planning.guard.subjects import RecordSubject
+from pic.planning.hosts.protections import is_public
 from pic.planning.ownership.next_register import WithheldFor
 
 _WITHHELD_FOR = {
@@ -63,6 +64,7 @@ def make_held(
             is_withheld=_find_cause_to_withhold(change, circumstances) is not None,
             opens=_opens_host(change),
             member_lists=format_member_lists(change),
+            ends_as_public=_ends_as_public(change),
             only_drops_paths=_only_drops_paths(change),
             may_be_rename=circumstances.may_be_rename,
         )
@@ -78,6 +80,20 @@ def _opens_host(change: GuardedChange) -> bool:
     if isinstance(change, kinds.ResourceTakeOver):
         return any(map(_opens_host, change.included))
     return isinstance(change, kinds.AccessChange) and change.access.opens
+
+
+def _ends_as_public(change: GuardedChange) -> bool:
+    match change:
+        case kinds.LostLoginOrBlock():
+            return is_public(change.access_after)
+        case kinds.LostProxyFilter():
+            return True
+        case kinds.HostMove():
+            return is_public(change.new_access) and not is_public(change.old_access)
+        case kinds.ServerNameUse(planned=Resource(spec=spec)):
+            return not (spec.policy.has_login or spec.policy.blocked)
+        case _:
+            return False
 
 
 def _only_drops_paths(change: GuardedChange) -> bool:

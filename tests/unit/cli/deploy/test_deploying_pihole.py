@@ -55,6 +55,7 @@ def test_a_terminal_gets_the_reason_once(capsys: Capture, monkeypatch: pytest.Mo
         "prod",
         old="login",
         new="public",
+        ends_as_public=True,
         reason="why",
         digest="0123abcd",
     )

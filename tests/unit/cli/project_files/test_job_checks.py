@@ -88,7 +88,7 @@ def test_the_cure_for_a_written_schedule_names_its_forge(top, forge):
 
     (problem,) = job_checks.list_schedule_problems(StackFile(top, "prod"))
 
-    assert says(problem.cure, f"pic init --ci {forge} --only schedule")
+    assert says(str(problem), f"pic init --ci {forge} --only schedule")
 
 
 @pytest.mark.parametrize(

@@ -1,5 +1,6 @@
 import json
 import lzma
+from dataclasses import replace
 
 from pic.cli.views.status_view import Shown
 from pic.cli.watcher import document
@@ -29,3 +30,16 @@ def test_labels_are_stored_and_are_derived_for_an_older_status():
 
     assert document.load(content).shown.labels == shown.labels
     assert document.load(lzma.compress(json.dumps(older).encode())).shown.labels == shown.labels
+
+
+def test_a_stored_hold_has_one_wording_and_still_opens_its_host():
+    move = Held(
+        "a", Verdict.MOVED, "red", old="red (login)", new="blue (public)", reason="why", digest=""
+    )
+    move = replace(move, ends_as_public=True, once_blocked=move, possible_reason="perhaps")
+    shown = Shown(report=StatusReport(), held=[move])
+
+    content = document.dump(document.Status(stack="prod", at="", until="", shown=shown))
+
+    [read] = document.load(content).shown.held
+    assert (read.ends_as_public, read.once_blocked, read.possible_reason) == (True, None, None)

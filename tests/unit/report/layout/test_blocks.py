@@ -48,6 +48,7 @@ def test_held_changes_and_warnings_come_before_the_changes_and_the_counts() -> N
                 "apps",
                 old="login",
                 new="public",
+                ends_as_public=True,
                 reason="why",
                 digest="0a",
             ),

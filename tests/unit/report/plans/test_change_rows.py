@@ -27,6 +27,7 @@ MOVE = Held(
     "a",
     old="a (login)",
     new="b (public)",
+    ends_as_public=True,
     reason="b asks",
     digest="1" * 16,
 )
@@ -61,7 +62,10 @@ CASES = {
     "a record": (reviewed(records=RecordChanges(created=(RECORD,), compared=True)), "1 DNS record"),
     "records not compared": (reviewed(records=RecordChanges(planned_count=1)), "DNS"),
     "a held move that drops the login": (reviewed(held=(MOVE,)), "public"),
-    "a held move of a public host": (reviewed(held=(replace(MOVE, old="a (public)"),)), "move"),
+    "a held move of a public host": (
+        reviewed(held=(replace(MOVE, old="a (public)", ends_as_public=False),)),
+        "move",
+    ),
     "a new object for a host": (reviewed(moved=(Move(CLOSED, SHUT),)), "move"),
     "opened past pic": (past_pic(OutsideChange.CHANGED, OPEN, SHUT), "public"),
     "closed past pic": (past_pic(OutsideChange.CHANGED, SHUT, OPEN), "outside"),
