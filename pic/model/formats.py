@@ -223,6 +223,8 @@ FILTER_ADDRESS_LIST = "address list"
 FILTER_UNKNOWN = "unknown"
 FILTER_UNLISTED = "unlisted"
 FILTER_UNREAD_PROXY = "unread proxy"
+# In place of the kind of a filter that pic could not read, and that may turn out to be harmless.
+UNREAD_FILTER = "unread"
 # The names of filters that are no object and no annotation.
 UNPARSED_RULE = "a rule"
 UNPARSED_SPEC = "a spec"
@@ -263,6 +265,41 @@ def format_backend_address(address: str, port: int) -> str:
 def format_backend_addresses(addresses: Iterable[str]) -> str:
     """Return some backends as one sorted text."""
     return ", ".join(sorted(addresses))
+
+
+def format_site_backend(address: str, port: int, site: str | None) -> str:
+    """Return where a path leads, if that is no Service."""
+    return f"{address.lower()}:{port} at site {site}"
+
+
+def format_service_backend(namespace: str, name: str, port: int | str | None) -> str:
+    """Return the Service that a path leads to, such as `web.shop:80`."""
+    return f"{name}.{namespace}:{port or 'any port'}"
+
+
+def format_scheme_suffix(scheme: str) -> str:
+    """Return the text after a backend that is not reached by HTTP."""
+    return f" by {scheme}"
+
+
+def format_rewrite_suffix(path: str, new_path: str) -> str:
+    """Return the text after a backend that gets another path than the visitor has asked for."""
+    return f" ({path.rstrip('/')}/ becomes {new_path})"
+
+
+def format_rewritten_prefix(replacement: str) -> str:
+    """Return the new path of a rewrite that keeps the rest of the old one."""
+    return f"{replacement.removesuffix('$1').rstrip('/')}/…"
+
+
+def format_served_object(title: str, paths: Iterable[str]) -> str:
+    """Return an object that has lost a filter, with its paths."""
+    return f"{title} ({', '.join(paths)})"
+
+
+def format_unlisted_token(kinds: Iterable[str]) -> str:
+    """Return the token for all objects of the kinds that pic may not list."""
+    return "+".join(("unlisted", *kinds))
 
 
 def format_route_path(path: str, host: str) -> str:

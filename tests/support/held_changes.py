@@ -127,10 +127,10 @@ def make_stranger(host: str = HOST, name: str = "admin", **spec: object) -> Obje
     return with_spec(body, **{"ingressClassName": "traefik", **spec})
 
 
-def make_published() -> Published:
+def make_published(**backend_fields: Any) -> Published:
     """Return a Pangolin in which someone else has made `HOST`, with another backend."""
     row = PublicResource(ResourceId(7), "wiki", "Wiki", host=HOST, sso=False, domain_id="1")
-    backend = Backend("192.0.2.7", 80, "http", site=1)
+    backend = replace(Backend("192.0.2.7", 80, "http", site=1), **backend_fields)
     detail = Detail(enabled=True, sso=False, domain_id="1", targets=(backend,))
     return Published(
         sites=(Site(1, "home", "Home"),),

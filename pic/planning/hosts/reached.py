@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
-from pic.model import names, reach
+from pic.model import formats, names, reach
 from pic.model.backends import Backend, MatchType, RewriteType
 from pic.model.notices import Ref, make_digest
 from pic.model.pass_through import HOST_HEADER
@@ -183,11 +183,12 @@ def build_path_routes(
                     backend, snapshot.services or (), public_port
                 )
                 service = (found.service.namespace, found.service.name) if found else None
-            name = f"{backend.ip.lower()}:{backend.port} at site {site_names.get(backend.site)}"
+            site = site_names.get(backend.site)
+            name = formats.format_site_backend(backend.ip, backend.port, site)
             if service:
-                name = _format_service_name(*service, backend.port)
-            if by_scheme and backend.method not in (None, "http"):
-                name += f" by {backend.method}"
+                name = formats.format_service_backend(*service, backend.port)
+            if by_scheme and backend.method is not None and backend.method != "http":
+                name += formats.format_scheme_suffix(backend.method)
             routes.append(PathRoute(match, name + _describe_rewrite(backend, match), priority))
     return routes
 
@@ -281,8 +282,8 @@ def _describe_rewrite(backend: Backend, match: PathMatch) -> str:
             RewriteType.STRIP_PREFIX,
         )
     if keeps_rest:
-        new = f"{new.removesuffix('$1').rstrip('/')}/…"
-    return f" ({match.path.rstrip('/')}/ becomes {new})"
+        new = formats.format_rewritten_prefix(new)
+    return formats.format_rewrite_suffix(match.path, new)
 
 
 def _list_proxy_routes(virtual_host: VirtualHost, snapshot: Snapshot) -> Iterator[PathRoute]:
@@ -307,7 +308,7 @@ def _list_proxy_routes(virtual_host: VirtualHost, snapshot: Snapshot) -> Iterato
 def _format_backend_name(backend: Reference, port: int | str | None, snapshot: Snapshot) -> str:
     """Return the name of a backend of a proxy. A named port gets its number, if pic knows that."""
     if backend.kind != names.SERVICE:
-        return f"{backend.kind} {backend.namespace}/{backend.name}"
+        return formats.format_object_title(backend.kind, f"{backend.namespace}/{backend.name}")
     service = snapshot.index_services().get((backend.namespace, backend.name))
     # pic does not read the port of an IngressRoute, but a Service with one port leaves no choice.
     numbers = (
@@ -315,10 +316,6 @@ def _format_backend_name(backend: Reference, port: int | str | None, snapshot: S
         if service
         else []
     )
-    return _format_service_name(
+    return formats.format_service_backend(
         backend.namespace, backend.name, numbers[0] if len(numbers) == 1 else port
     )
-
-
-def _format_service_name(namespace: str, name: str, port: int | str | None) -> str:
-    return f"{name}.{namespace}:{port or 'any port'}"

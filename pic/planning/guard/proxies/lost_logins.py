@@ -10,6 +10,7 @@ it is all that the registers of releases up to 0.4 know.
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
+from pic.model import formats
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.formats import HOST_MARK
 from pic.model.notices import make_digest
@@ -74,7 +75,10 @@ class ProxyLogins:
 
         It covers the routes that have lost a filter, their paths, and the names of those filters.
         """
-        routes = (served.shown for served in group_by_object(self.routes_with_lost_filter))
+        routes = (
+            formats.format_served_object(served.about.title, served.paths)
+            for served in group_by_object(self.routes_with_lost_filter)
+        )
         return make_digest(*routes, *sorted(missed.name for missed in self.filters.missed))
 
     def make_change(self, host: HostSubject) -> kinds.LostProxyFilter:

@@ -10,6 +10,7 @@ The register keeps each filter with the marks of its routes (see `route_marks`).
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
+from pic.model import formats
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.proxies import FilterKind
 from pic.model.register import PassedFilter, ProxyEntry
@@ -20,9 +21,6 @@ from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.virtual_hosts import RouteFilter
 from pic.settings.kinds import MIDDLEWARE, TRAEFIK_SERVICE
 
-# The kind that the register notes for an object of the cluster that pic could not read. Once pic
-# can read it, it may turn out to be harmless.
-_UNREAD = "unread"
 # An object may have thousands of paths and filters, and the register has little room.
 _MOST_FILTERS = 10
 _MOST_MARKS = 20
@@ -138,7 +136,7 @@ class FilterHistory:
         read the object by now, and follows it under its real kind.
         """
         name, kind = filter_id
-        return kind != _UNREAD or _parse_object_kind(name) in self._unlisted
+        return kind != formats.UNREAD_FILTER or _parse_object_kind(name) in self._unlisted
 
     def _find_vacated_routes(self, filter_id: FilterId) -> list[ProxyRoute]:
         """Return the routes that a remembered filter has left, with nothing in its place."""
@@ -177,7 +175,7 @@ class FilterHistory:
         # Nobody reaches a blocked host, so the loss matters only once the block ends.
         if self._policy.blocked:
             return [*left]
-        if kind == _UNREAD:
+        if kind == formats.UNREAD_FILTER:
             return []
         # pic does not see a policy whose kind it may not list.
         if _parse_object_kind(name) in self._unlisted:
@@ -187,7 +185,7 @@ class FilterHistory:
             route
             for route in left
             if any(
-                _make_filter_id(route_filter)[1] == _UNREAD
+                _make_filter_id(route_filter)[1] == formats.UNREAD_FILTER
                 for route_filter in self._routes.filters[route]
             )
         ]
@@ -210,7 +208,7 @@ def _make_filter_id(found: RouteFilter) -> FilterId:
     name = found.filter.name
     kind = found.filter.kind
     if found.filter.is_unread and _parse_object_kind(name) in (MIDDLEWARE, TRAEFIK_SERVICE):
-        return name, _UNREAD
+        return name, formats.UNREAD_FILTER
     # Whether an annotation is unlisted or unknown depends on `pic:foreignProtection`.
     if kind is FilterKind.UNLISTED:
         return name, FilterKind.UNKNOWN.value

@@ -12,6 +12,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from pic.model import formats
 from pic.model.access_control.policy import OPEN, AccessPolicy
 from pic.model.notices import Reason, Ref, Verdict
 from pic.model.plan import LiveResource, Resource
@@ -255,7 +256,7 @@ class SharedHostGuard:
         unapproved = self._find_unapproved(resource, virtual_host, approved, is_new=True)
         if not (counts_unlisted and unlisted_kinds):
             return unapproved
-        token = "+".join(("unlisted", *unlisted_kinds))
+        token = formats.format_unlisted_token(unlisted_kinds)
         if token in approved:
             return unapproved
         description = f"whatever pic cannot see while it may not list {', '.join(unlisted_kinds)}"

@@ -1,7 +1,7 @@
 """Pins the digest of each kind of change, as release 0.7.0 computes it.
 
-Digests hash some of the words that reports show. A failure here means that an upgrade would void
-approvals. Do not update the literal: keep the old words for the hash, as `hashed_difference` does.
+Digests hash the texts of `pic.model.formats`. A failure here means that an upgrade would void
+approvals. Do not update the literal: restore the format, and reword only the message.
 """
 
 from functools import cache
