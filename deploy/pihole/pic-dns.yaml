@@ -17,7 +17,7 @@ spec:
       serviceAccountName: pic-dns
       containers:
         - name: pic
-          image: images.example/platform/pic:0.8.0             # your build of pic's image
+          image: images.example/platform/pic:0.9.0             # your build of pic's image
           env:
             - {name: PIHOLE_URL, value: "http://192.168.1.2"}  # your Pi-hole
             - {name: DEFAULT_TARGET_IP, value: 192.168.1.10}   # your ingress controller

@@ -173,6 +173,11 @@ def _deploy(old: World, targets: list[str], unknown: tuple[str, ...], folder: Pa
     run = stage.pic("up")
     assert run.code == 0, run
     (folder / "up.json").write_text(json.dumps(run.report, indent=2) + "\n")
+    if "pangolin-api" in targets:
+        # In 0.8.0, a change of rules leaves the input `endsBarrier` in the state.
+        rules = {"pangolin.ingress.k8s.io/rules": "- deny path /api/internal/*"}
+        stage.ingress("shop", "shop", paths=("/", "/api"), annotations=rules)
+        assert stage.pic("up").code == 0
 
 
 def _keep(old: World, folder: Path) -> None:

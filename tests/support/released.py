@@ -43,7 +43,8 @@ PROXY_COLLECTIONS = {
     "SecurityPolicy": ("/apis/gateway.envoyproxy.io/v1alpha1", "securitypolicies"),
 }
 USER, PROVIDER = "ada@example.org", "Keycloak"
-CLOSED_STACK = "closed-pangolin-api"
+CLOSED_STACK, MEMBERS_STACK = "closed-pangolin-api", "members-pangolin-api"
+MOVING_USER, NEW_ADDRESS, NEW_ROLE = "bo@example.org", "bo@example.net", "Platform"
 
 
 def pangolin_for(stack: str) -> Pangolin:
@@ -58,7 +59,17 @@ def pangolin_for(stack: str) -> Pangolin:
     store.role("home", "Ops")
     store.user("home", USER)
     store.provider(PROVIDER)
+    if stack == MEMBERS_STACK:
+        store.user("home", MOVING_USER)
     return pangolin
+
+
+def rename_members(pangolin: Pangolin) -> None:
+    """Rename the role Ops, and give a user a new address. No recorded write has these edits."""
+    (role,) = (row for row in pangolin.store.roles.values() if row["name"] == "Ops")
+    role["name"] = NEW_ROLE
+    (user,) = (row for row in pangolin.store.users.values() if row["email"] == MOVING_USER)
+    user.update(email=NEW_ADDRESS, username=NEW_ADDRESS)
 
 
 def effect(diff: dict[str, Any]) -> dict[str, list[str]]:
@@ -158,6 +169,8 @@ def released(folder: Path, project: Path) -> Iterator[Released]:
             world.serve(kind, objects)
         for method, path, body in recorded["pangolin"]:
             assert pangolin.ask(method, path, body).status < 300, path
+        if recorded["stack"] == MEMBERS_STACK:
+            rename_members(pangolin)
         pangolin.report_health("healthy")
         api.kubeconfig(project / "config")
         (project / "Pulumi.yaml").write_text((folder.parent / "project/Pulumi.yaml").read_text())

@@ -61,14 +61,15 @@ def replace_annotations(world, name, options):
     world.serve("Ingress", ingresses)
 
 
-def erase_note(world, word, key):
+def erase_note(world, word, *erased):
     host, buckets = (
         f"{word}.{world.stack}.example",
         world.json("world.json")["objects"]["ConfigMap"],
     )
     for data in (bucket["data"] for bucket in buckets if host in bucket["data"]):
         entry = json.loads(data[host])
-        del entry[key]
+        for key in erased:
+            del entry[key]
         data[host] = json.dumps(entry)
     world.serve("ConfigMap", buckets)
 

@@ -1,0 +1,16 @@
+"""Runs the program under `pulumi up`."""
+
+import pulumi
+
+from pic.core import windows
+from pic.core.errors import SettingsError
+
+try:
+    windows.refuse("the Pulumi program of pic")
+except SettingsError as error:
+    raise pulumi.RunError(str(error)) from None
+
+# Only now, because Windows lacks modules that the program imports.
+from pic.engine.program import run
+
+run()
