@@ -1,87 +1,57 @@
-"""Starts the child processes of one language host, and ends them with their descendants."""
+"""Ends the child processes of a language host, with the signals that Pulumi's own host sends."""
 
-import contextlib
-import os
 import signal
 import subprocess
 import threading
-from collections.abc import Iterator, Mapping, Sequence
-from pathlib import Path
-from typing import IO
+from collections.abc import Callable
 
-_CHILD = str(Path(__file__).with_name("child.py"))
+import grpc
+
+_GRACE_SECONDS = 5.0
 
 
-class Children:
-    """Tracks the running children. It is thread-safe."""
+class Programs:
+    """Tracks the running programs, which a cancel interrupts. It is thread-safe."""
 
-    def __init__(self, grace: float = 2.0) -> None:
-        self._grace = grace
+    def __init__(self) -> None:
         self._lock = threading.Lock()
         self._running: set[subprocess.Popen[bytes]] = set()
-        self._stopped: set[subprocess.Popen[bytes]] = set()
-        self._closed = False
+        self._interrupted: set[subprocess.Popen[bytes]] = set()
+        self._is_cancelled = False
 
-    @contextlib.contextmanager
-    def start(
-        self,
-        python: str,
-        arguments: Sequence[str],
-        *,
-        cwd: str,
-        env: Mapping[str, str],
-        output: int | IO[bytes] | None = None,
-    ) -> Iterator[subprocess.Popen[bytes]]:
-        """Start a child in its own process group; it ends with the block."""
+    def wait(self, program: subprocess.Popen[bytes], call: grpc.ServicerContext) -> int | None:
+        """Return the exit code of a program; None if it was interrupted, and reported success."""
         with self._lock:
-            child = subprocess.Popen(
-                [python, "-u", _CHILD, str(os.getpid()), *arguments],
-                cwd=cwd,
-                env=dict(env),
-                stdin=subprocess.DEVNULL,
-                stdout=output,
-                stderr=output,
-                process_group=0,
-            )
-            self._running.add(child)
-        if self._closed:
-            self.stop(child)
-        try:
-            yield child
-        finally:
-            self.stop(child)
-            with self._lock:
-                self._running.discard(child)
-                self._stopped.discard(child)
-
-    def stop(self, child: subprocess.Popen[bytes]) -> None:
-        """Send SIGTERM to the process group of a child, and SIGKILL after the grace period."""
-        if child.poll() is not None:
-            return
-        self._stopped.add(child)
-        _signal_group(child, signal.SIGTERM)
-        with contextlib.suppress(subprocess.TimeoutExpired):
-            child.wait(self._grace)
-        _signal_group(child, signal.SIGKILL)
-        child.wait()
-
-    def was_stopped(self, child: subprocess.Popen[bytes]) -> bool:
-        """Say whether this host has ended the child."""
-        return child in self._stopped
-
-    def stop_all(self) -> None:
-        """End every running child."""
+            self._running.add(program)
+        if self._is_cancelled:
+            self._interrupt(program)
+        run_after_call(call, lambda: self._interrupt(program))
+        code = program.wait()
         with self._lock:
+            self._running.remove(program)
+            return None if code == 0 and program in self._interrupted else code
+
+    def cancel(self) -> None:
+        """Interrupt every program, also those that start later. This does not wait."""
+        with self._lock:
+            self._is_cancelled = True
             running = tuple(self._running)
-        for child in running:
-            self.stop(child)
+        for program in running:
+            self._interrupt(program)
 
-    def close(self) -> None:
-        """End every child, also those that start later."""
-        self._closed = True
-        self.stop_all()
+    def _interrupt(self, program: subprocess.Popen[bytes]) -> None:
+        """Send SIGINT once, and SIGKILL after the grace period. The descendants get neither."""
+        with self._lock:
+            if program not in self._running or program in self._interrupted:
+                return
+            self._interrupted.add(program)
+        program.send_signal(signal.SIGINT)
+        timer = threading.Timer(_GRACE_SECONDS, program.kill)
+        timer.daemon = True
+        timer.start()
 
 
-def _signal_group(child: subprocess.Popen[bytes], number: signal.Signals) -> None:
-    with contextlib.suppress(ProcessLookupError, PermissionError):
-        os.killpg(child.pid, number)
+def run_after_call(call: grpc.ServicerContext, action: Callable[[], None]) -> None:
+    """Run an action when a call ends, for example because the engine has cancelled it."""
+    if not call.add_callback(action):
+        action()

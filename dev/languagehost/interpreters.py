@@ -2,21 +2,34 @@
 
 import json
 import os
-import platform
 import re
+import shlex
+import shutil
 import subprocess
-import sys
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from functools import cache
-from importlib import metadata
 from pathlib import Path
+from typing import Any
 
-_DESCRIBE = "import json, platform, sys; print(json.dumps([platform.python_version(), sys.path]))"
+# Prints the content of the pulumi-plugin.json of each package that has one.
+_READ_PLUGIN_FILES = """
+import importlib.util, json, pathlib, sys
+found = {}
+for name in sys.argv[1:]:
+    spec = importlib.util.find_spec(name.replace("-", "_"))
+    for folder in getattr(spec, "submodule_search_locations", None) or ():
+        file = pathlib.Path(folder, "pulumi-plugin.json")
+        if file.is_file():
+            found.setdefault(name, json.loads(file.read_text()))
+print(json.dumps(found))
+"""
+_WITHOUT_PLUGINS = ("pulumi-policy", "pulumi-esc-sdk")
+# Without the option `toolchain`, such a file in or above a program selects another one than pip.
+_OTHER_LOCKS = ("uv.lock", "poetry.lock")
 
 
 class InterpreterError(Exception):
-    """Says that the virtual environment of a project cannot be built or used."""
+    """Says that the Python of a project cannot be found, built or used."""
 
 
 @dataclass(frozen=True)
@@ -36,107 +49,98 @@ class Interpreter:
     virtualenv: Path | None = None
 
     @classmethod
-    def of(cls, options: Mapping[str, object], root: str) -> "Interpreter":
-        """Choose the Python of the runtime options, or else the one that runs this host.
+    def of(
+        cls, options: Mapping[str, object], root: str, program: str, *, is_plugin: bool = False
+    ) -> "Interpreter":
+        """Choose the Python of the runtime options. It need not exist yet.
 
         Raises:
-            InterpreterError: The virtual environment has no Python.
+            InterpreterError: The project uses another toolchain than pip, or PATH has no Python.
         """
-        name = str(options.get("virtualenv") or "")
+        _require_pip_toolchain(options, Path(program))
+        # A plugin never runs in the Python on PATH.
+        name = options.get("virtualenv") or ("venv" if is_plugin else "")
         if not name:
-            return cls(sys.executable)
-        virtualenv = Path(root, name)
-        command = virtualenv / "bin" / "python"
-        if not os.access(command, os.X_OK):
-            raise InterpreterError(
-                f"the virtualenv in Pulumi.yaml is {virtualenv}, but it has no bin/python: "
-                "create it, or name another one"
-            )
-        return cls(str(command), virtualenv)
+            return cls(find_python_on_path())
+        virtualenv = Path(root, str(name))
+        return cls(str(virtualenv / "bin" / "python"), virtualenv)
 
-    def environment(self, environ: Mapping[str, str]) -> dict[str, str]:
-        """Return an environment in which the virtual environment is active."""
-        active = {name: value for name, value in environ.items() if name != "PYTHONHOME"}
+    def environment(self) -> dict[str, str]:
+        """Return the environment of this process, with the virtual environment active."""
+        active = dict(os.environ)
         if self.virtualenv:
+            active.pop("PYTHONHOME", None)
             active["VIRTUAL_ENV"] = str(self.virtualenv)
             active["PATH"] = os.pathsep.join(
-                [str(self.virtualenv / "bin"), environ.get("PATH", os.defpath)]
+                [str(self.virtualenv / "bin"), active.get("PATH", os.defpath)]
             )
         return active
 
-    @property
-    def version(self) -> str:
-        """The version of this Python."""
-        return _version_and_path(self.command)[0]
-
-    def require_pip(self) -> None:
-        """Fail where Pulumi's own host does, which lists the packages by `python -m pip list`.
+    def run(self, *arguments: str, cwd: Path | None = None) -> str:
+        """Run this Python to its end, and return its standard output.
 
         Raises:
-            InterpreterError: This Python has no pip.
+            InterpreterError: It does not start, or fails.
         """
-        if not any(Path(directory, "pip", "__main__.py").is_file() for directory in self._path()):
-            raise InterpreterError(f"{self.command} -m pip list failed: No module named pip")
+        command = [self.command, *arguments]
+        try:
+            return subprocess.run(
+                command,
+                cwd=cwd,
+                env=self.environment(),
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                text=True,
+                check=True,
+            ).stdout
+        except subprocess.CalledProcessError as error:
+            raise InterpreterError(
+                f"{shlex.join(command)} failed: {error.stderr.strip()}"
+            ) from None
+        except OSError as error:
+            raise InterpreterError(f"{self.command}: {error.strerror}") from None
 
-    def plugins(self) -> list[Plugin]:
-        """List the engine plugins of all installed packages, sorted by name."""
-        plugins = {plugin.name: plugin for plugin in self._plugins()}
-        return [plugins[name] for name in sorted(plugins)]
+    def list_packages(self, *, transitive: bool) -> dict[str, str]:
+        """Return the versions that pip lists; those of dependencies only if transitive."""
+        flags = () if transitive else ("--not-required",)
+        listed = json.loads(self.run("-m", "pip", "list", "--format", "json", *flags))
+        return {re.sub(r"[-_.]+", "-", row["name"]).lower(): row["version"] for row in listed}
 
-    def packages(self, *, transitive: bool) -> list[tuple[str, str]]:
-        """List installed packages with versions; dependencies of others only if transitive."""
-        installed = {_normal(dist.name): dist for dist in self._distributions()}
-        needed = {name for dist in installed.values() for name in _requirements(dist)}
-        names = installed.keys() if transitive else installed.keys() - needed
-        return [(installed[name].name, installed[name].version) for name in sorted(names)]
-
-    def _plugins(self) -> Iterator[Plugin]:
-        # Reversed, because earlier entries of the path win, as in an import.
-        for directory in reversed(self._path()):
-            for file in Path(directory).glob("*/pulumi-plugin.json"):
-                description = json.loads(file.read_text())
-                if description.get("resource"):
-                    version = description.get("version") or self._version_of(file.parent.name)
-                    name = description.get("name") or file.parent.name.removeprefix("pulumi_")
-                    server = description.get("server", "")
-                    yield Plugin(name, f"v{version.removeprefix('v')}", server)
-
-    def _version_of(self, module: str) -> str:
-        return next(d.version for d in self._distributions() if _normal(d.name) == _normal(module))
-
-    def _distributions(self) -> Iterable[metadata.Distribution]:
-        return metadata.distributions(path=self._path())
-
-    def _path(self) -> list[str]:
-        return [
-            directory
-            for directory in _version_and_path(self.command)[1]
-            if Path(directory).is_dir()
-        ]
-
-
-@cache
-def _version_and_path(command: str) -> tuple[str, list[str]]:
-    """Return the version and path of a Python; start it only if it is not that of this host."""
-    if _is_own(Path(command)):
-        return platform.python_version(), sys.path[1:]  # the first entry is this repository
-    answer = subprocess.run([command, "-c", _DESCRIBE], capture_output=True, text=True, check=True)
-    version, path = json.loads(answer.stdout)
-    return version, [directory for directory in path if directory]
+    def list_plugins(self) -> Iterator[Plugin]:
+        """Yield the engine plugins of the installed packages."""
+        versions = self.list_packages(transitive=True)
+        files: dict[str, Any] = json.loads(self.run("-c", _READ_PLUGIN_FILES, *versions))
+        for package, version in versions.items():
+            # Without that file, the name decides.
+            description = files.get(package, {"resource": package.startswith("pulumi-")})
+            if description.get("resource") and package not in _WITHOUT_PLUGINS:
+                yield Plugin(
+                    name=description.get("name") or package.removeprefix("pulumi-"),
+                    version="v" + (description.get("version") or version).removeprefix("v"),
+                    server=description.get("server", ""),
+                )
 
 
-def _is_own(command: Path) -> bool:
-    own = Path(sys.executable)
-    # The directory counts, because the Pythons of two virtual environments are often links to one.
-    return command.parent.samefile(own.parent) and command.samefile(own)
+def find_python_on_path() -> str:
+    """Return the Python that PULUMI_PYTHON_CMD names, or else the usual one on PATH.
+
+    Raises:
+        InterpreterError: There is none.
+    """
+    names = ["python3", "python"]
+    if named := os.environ.get("PULUMI_PYTHON_CMD"):
+        names = [named]
+    for name in names:
+        if command := shutil.which(name):
+            return command
+    raise InterpreterError(f"PATH has no {' and no '.join(names)}")
 
 
-def _requirements(dist: metadata.Distribution) -> Iterator[str]:
-    for line in dist.requires or ():
-        match = re.match(r"[A-Za-z0-9._-]+", line)
-        if match and "extra ==" not in line:
-            yield _normal(match[0])
-
-
-def _normal(name: str) -> str:
-    return re.sub(r"[-_.]+", "-", name).lower()
+def _require_pip_toolchain(options: Mapping[str, object], program: Path) -> None:
+    locks = (folder / name for folder in (program, *program.parents) for name in _OTHER_LOCKS)
+    toolchain = options.get("toolchain") or next(filter(Path.exists, locks), "pip")
+    if toolchain != "pip":
+        raise InterpreterError(
+            f"this language host supports only the toolchain pip, and not {toolchain}:"
+            " install the official Pulumi"
+        )

@@ -1,4 +1,4 @@
-"""Serves one language host until the engine ends or a signal arrives."""
+"""Serves one language host until SIGINT arrives, or until it notices that the engine has ended."""
 
 import argparse
 import os
@@ -10,12 +10,10 @@ from concurrent.futures import ThreadPoolExecutor
 import grpc
 from pulumi.runtime.proto.language_pb2_grpc import add_LanguageRuntimeServicer_to_server
 
-from dev.languagehost.child import die_with_parent
-from dev.languagehost.children import Children
 from dev.languagehost.servicer import LanguageHost
 
 _CALLS_AT_ONCE = 64  # a provider in Python occupies one call for as long as it runs
-_POLL_SECONDS = 1.0  # detects the end of the engine where the kernel sends no signal
+_CHECK_SECONDS = 300.0  # Pulumi's own host also outlives a killed engine for up to this long
 _MESSAGE_BYTES = 400 << 20  # the limit of the engine and the SDK
 _OPTIONS = (
     ("grpc.max_receive_message_length", _MESSAGE_BYTES),
@@ -24,50 +22,32 @@ _OPTIONS = (
 
 
 def main(arguments: Sequence[str] | None = None) -> None:
-    """Serve until SIGINT, SIGTERM or the end of the engine; print the port first."""
+    """Print the port, and serve."""
     parser = argparse.ArgumentParser(prog="pulumi-language-python", description=__doc__)
     parser.add_argument("engine", nargs="?", default="", help="address of the engine, HOST:PORT")
     parser.add_argument("--parent", type=int, default=os.getppid(), help="process id of the engine")
     parser.add_argument("--runner", required=True, help="path of pulumi-language-python-exec")
     # The engine may pass flags that only its own language hosts know.
     options, _ = parser.parse_known_args(arguments)
-    _serve(options.engine, options.runner, EndOfHost(options.parent))
-
-
-class EndOfHost:
-    """Waits for what ends a host: a signal, or the end of the engine.
-
-    Create it before the host serves, so that no early signal is lost.
-    """
-
-    def __init__(self, parent: int) -> None:
-        self._parent = parent
-        # Signals arrive through a pipe: one that comes just before a wait for a lock would not end
-        # that wait. The end of an engine with many threads sends many signals, so do not block.
-        self._signals, write_end = os.pipe()
-        os.set_blocking(write_end, False)
-        signal.set_wakeup_fd(write_end, warn_on_full_buffer=False)
-        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-            signal.signal(number, lambda *_: None)
-        die_with_parent(parent, signal.SIGHUP)
-
-    def wait(self) -> None:
-        """Return when SIGINT or SIGTERM arrives, or when the engine has ended."""
-        while os.getppid() == self._parent:
-            ready, _, _ = select.select([self._signals], [], [], _POLL_SECONDS)
-            # The kernel sends SIGHUP when the *thread* that started this process ends, even if the
-            # engine still runs.
-            if ready and set(os.read(self._signals, 64)) - {signal.SIGHUP}:
-                return
-
-
-def _serve(engine: str, runner: str, end: EndOfHost) -> None:
-    children = Children()
-    server = grpc.server(ThreadPoolExecutor(_CALLS_AT_ONCE), options=_OPTIONS)
-    add_LanguageRuntimeServicer_to_server(LanguageHost(engine, runner, children), server)
+    interrupts = _catch_interrupts()
+    calls = ThreadPoolExecutor(_CALLS_AT_ONCE)
+    server = grpc.server(calls, options=_OPTIONS)
+    add_LanguageRuntimeServicer_to_server(LanguageHost(options.engine, options.runner), server)
     port = server.add_insecure_port("127.0.0.1:0")
     server.start()
     print(port, flush=True)
-    end.wait()
-    children.close()
+    while os.getppid() == options.parent:
+        if select.select([interrupts], [], [], _CHECK_SECONDS)[0]:
+            break
+    # This cancels the calls, and each of them ends its child.
     server.stop(grace=None).wait()
+    calls.shutdown()
+
+
+def _catch_interrupts() -> int:
+    """Return a pipe that becomes readable with SIGINT. A wait for a lock could miss the signal."""
+    read_end, write_end = os.pipe()
+    os.set_blocking(write_end, False)
+    signal.set_wakeup_fd(write_end, warn_on_full_buffer=False)
+    signal.signal(signal.SIGINT, lambda *_: None)
+    return read_end

@@ -1,16 +1,15 @@
 """Answers the calls of the engine: the LanguageRuntime service for programs in Python.
 
-It describes what is installed, and starts programs with Pulumi's own runner. It builds a missing
-virtual environment, generates no code, and supports only the runtime option `virtualenv`.
+It finds a Python, lists packages, starts a plugin and cancels a program as Pulumi's own host does,
+so that a test fails here if it fails there. It refuses every toolchain but pip, and generates no
+code.
 """
 # ruff: noqa: N802, D102 - the gRPC protocol defines the methods and what they mean
 
 import json
-import os
 import subprocess
-import threading
-import tomllib
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from importlib import metadata
 from pathlib import Path
 
@@ -19,22 +18,23 @@ from google.protobuf.empty_pb2 import Empty
 from google.protobuf.json_format import MessageToDict
 from pulumi.runtime.proto import language_pb2 as proto
 from pulumi.runtime.proto.language_pb2_grpc import LanguageRuntimeServicer
-from pulumi.runtime.proto.plugin_pb2 import PackageDependency, PluginDependency, PluginInfo
+from pulumi.runtime.proto.plugin_pb2 import PackageDependency, PluginInfo
 
 from dev.languagehost import streams, virtualenvs
-from dev.languagehost.children import Children
+from dev.languagehost.children import Programs, run_after_call
 from dev.languagehost.interpreters import Interpreter, InterpreterError
 
 _BAIL = 32  # the runner's exit code for a program whose error it has reported
+_SIGNALLED = -1  # the exit code that Go reports for any signal
 
 
 class LanguageHost(LanguageRuntimeServicer):
-    """Implements the service. Each call names its program; the only state is the children."""
+    """Implements the service. Each call names its program; the only state is the running ones."""
 
-    def __init__(self, engine: str, runner: str, children: Children) -> None:
+    def __init__(self, engine: str, runner: str) -> None:
         self._engine = engine
         self._runner = runner
-        self._children = children
+        self._programs = Programs()
 
     def Handshake(
         self, request: proto.LanguageHandshakeRequest, _context: grpc.ServicerContext
@@ -48,7 +48,9 @@ class LanguageHost(LanguageRuntimeServicer):
     def GetRequiredPackages(
         self, request: proto.GetRequiredPackagesRequest, context: grpc.ServicerContext
     ) -> proto.GetRequiredPackagesResponse:
-        plugins = _with_pip(request.info, context, build=virtualenvs.ensure).plugins()
+        with _use_python(request.info, context) as python:
+            virtualenvs.ensure(python, Path(request.info.program_directory))
+            plugins = list(python.list_plugins())
         return proto.GetRequiredPackagesResponse(
             packages=[
                 PackageDependency(name=p.name, kind="resource", version=p.version, server=p.server)
@@ -56,152 +58,123 @@ class LanguageHost(LanguageRuntimeServicer):
             ]
         )
 
-    def GetRequiredPlugins(
-        self, request: proto.GetRequiredPluginsRequest, context: grpc.ServicerContext
-    ) -> proto.GetRequiredPluginsResponse:
-        plugins = _with_pip(request.info, context, build=virtualenvs.ensure).plugins()
-        return proto.GetRequiredPluginsResponse(
-            plugins=[
-                PluginDependency(name=p.name, kind="resource", version=p.version, server=p.server)
-                for p in plugins
-            ]
-        )
-
     def GetProgramDependencies(
         self, request: proto.GetProgramDependenciesRequest, context: grpc.ServicerContext
     ) -> proto.GetProgramDependenciesResponse:
-        packages = _with_pip(request.info, context).packages(
-            transitive=request.transitiveDependencies
-        )
+        with _use_python(request.info, context) as python:
+            versions = python.list_packages(transitive=request.transitiveDependencies)
         return proto.GetProgramDependenciesResponse(
-            dependencies=[proto.DependencyInfo(name=name, version=ver) for name, ver in packages]
+            dependencies=[
+                proto.DependencyInfo(name=name, version=version)
+                for name, version in versions.items()
+            ]
         )
 
     def About(
         self, request: proto.AboutRequest, context: grpc.ServicerContext
     ) -> proto.AboutResponse:
-        python = _interpreter(request.info, context)
-        return proto.AboutResponse(executable=python.command, version=python.version)
+        with _use_python(request.info, context) as python:
+            version = python.run("--version").split()[1]
+        return proto.AboutResponse(executable=python.command, version=version)
 
     def InstallDependencies(
         self, request: proto.InstallDependenciesRequest, context: grpc.ServicerContext
     ) -> Iterator[proto.InstallDependenciesResponse]:
-        python = _with_pip(request.info, context, build=virtualenvs.install).command
-        yield proto.InstallDependenciesResponse(stdout=f"the program runs in {python}\n".encode())
+        with _use_python(request.info, context, is_plugin=request.is_plugin) as python:
+            virtualenvs.install(python, Path(request.info.program_directory))
+        yield proto.InstallDependenciesResponse(stdout=b"Finished installing dependencies\n")
 
     def Run(self, request: proto.RunRequest, context: grpc.ServicerContext) -> proto.RunResponse:
-        python = _interpreter(request.info, context)
-        program = Path(request.info.program_directory, request.info.entry_point)
-        with self._children.start(
-            python.command,
-            ["path", self._runner, *self._flags(request), str(program), *request.args],
-            cwd=request.pwd or request.info.program_directory,
-            env=python.environment(os.environ) | _program_environment(request),
-        ) as child:
-            self._stop_with(context, child)
-            code = child.wait()
-            if code == _BAIL or self._children.was_stopped(child):
-                return proto.RunResponse(bail=True)
-        return proto.RunResponse(error=_failure(code))
+        config = {
+            "PULUMI_CONFIG": json.dumps(dict(request.config)),
+            "PULUMI_CONFIG_SECRET_KEYS": json.dumps(list(request.configSecretKeys)),
+        }
+        arguments = [self._runner, *self._flags(request), request.info.entry_point, *request.args]
+        with _use_python(request.info, context) as python:
+            program = _start(python, arguments, config)
+        code = self._programs.wait(program, context)
+        if code is None:
+            return proto.RunResponse(error="problem executing program: context canceled")
+        if code in (0, _BAIL):
+            return proto.RunResponse(bail=code == _BAIL)
+        code = max(code, _SIGNALLED)
+        return proto.RunResponse(error=f"program exited with non-zero exit code: {code}")
 
     def RunPlugin(
         self, request: proto.RunPluginRequest, context: grpc.ServicerContext
     ) -> Iterator[proto.RunPluginResponse]:
-        python = _interpreter(request.info, context)
-        environ = dict(pair.split("=", 1) for pair in request.env) or os.environ
-        with self._children.start(
-            python.command,
-            [*_plugin(request.info.program_directory, context), *request.args],
-            cwd=request.pwd,
-            env=python.environment(environ),
-            output=subprocess.PIPE,
-        ) as child:
-            self._stop_with(context, child)
-            for stream, chunk in streams.chunks(child):
-                if stream == "stdout":
-                    yield proto.RunPluginResponse(stdout=chunk)
-                else:
-                    yield proto.RunPluginResponse(stderr=chunk)
-            yield proto.RunPluginResponse(exitcode=child.wait())
+        folder = request.info.program_directory
+        # The engine passes its whole environment, whose PATH then lacks the virtual environment.
+        variables = dict(pair.split("=", 1) for pair in request.env)
+        with _use_python(request.info, context, is_plugin=True) as python:
+            if not Path(folder, "__main__.py").exists():
+                raise InterpreterError(f"{folder} has no __main__.py")
+            plugin = _start(
+                python, [folder, *request.args], variables, cwd=request.pwd, output=subprocess.PIPE
+            )
+        # A plugin gets no warning, and a cancel does not end it.
+        run_after_call(context, plugin.kill)
+        for stream, chunk in streams.chunks(plugin):
+            if stream == "stdout":
+                yield proto.RunPluginResponse(stdout=chunk)
+            else:
+                yield proto.RunPluginResponse(stderr=chunk)
+        if code := plugin.wait():
+            yield proto.RunPluginResponse(exitcode=max(code, _SIGNALLED))
 
     def Cancel(self, _request: Empty, _context: grpc.ServicerContext) -> Empty:
-        self._children.stop_all()
+        self._programs.cancel()
         return Empty()
 
-    def _flags(self, request: proto.RunRequest) -> list[str]:
+    def _flags(self, request: proto.RunRequest) -> Iterator[str]:
         values = {
-            "project": request.project,
-            "stack": request.stack,
-            "parallel": request.parallel,
-            "dry_run": str(request.dryRun).lower(),
             "monitor": request.monitor_address,
             "engine": self._engine,
-            "organization": request.organization,
+            "project": request.project,
             "root_directory": request.info.root_directory,
+            "stack": request.stack,
+            "pwd": request.pwd,
+            "dry_run": str(request.dryRun).lower(),
+            "parallel": str(request.parallel),
+            "organization": request.organization,
         }
-        return [f"--{name}={value}" for name, value in values.items() if value != ""]
-
-    def _stop_with(self, context: grpc.ServicerContext, child: subprocess.Popen[bytes]) -> None:
-        """End a child when the engine cancels its call."""
-        # In its own thread, because callbacks run in the thread that receives all calls.
-        stop = threading.Thread(target=self._children.stop, args=(child,), daemon=True)
-        if not context.add_callback(stop.start):
-            stop.start()
+        for name, value in values.items():
+            if value:
+                yield from (f"--{name}", value)
 
 
-def _interpreter(info: proto.ProgramInfo, context: grpc.ServicerContext) -> Interpreter:
+@contextmanager
+def _use_python(
+    info: proto.ProgramInfo, context: grpc.ServicerContext, *, is_plugin: bool = False
+) -> Iterator[Interpreter]:
+    """Yield the Python of a call, and fail the call if that Python cannot be used."""
+    options = MessageToDict(info.options)
     try:
-        return Interpreter.of(MessageToDict(info.options), info.root_directory)
-    except InterpreterError as error:
-        context.abort(grpc.StatusCode.FAILED_PRECONDITION, str(error))
-        raise
-
-
-def _with_pip(
-    info: proto.ProgramInfo,
-    context: grpc.ServicerContext,
-    *,
-    build: Callable[[Path, Path], None] | None = None,
-) -> Interpreter:
-    name = MessageToDict(info.options).get("virtualenv")
-    try:
-        if build and name:
-            build(Path(info.root_directory, name), Path(info.program_directory))
-        python = Interpreter.of(MessageToDict(info.options), info.root_directory)
-        python.require_pip()
-    except InterpreterError as error:
-        context.abort(grpc.StatusCode.FAILED_PRECONDITION, str(error))
-        raise
-    return python
-
-
-def _program_environment(request: proto.RunRequest) -> dict[str, str]:
-    options: Mapping[str, object] = MessageToDict(request.info.options)
-    return {
-        "PULUMI_CONFIG": json.dumps(dict(request.config)),
-        "PULUMI_CONFIG_SECRET_KEYS": json.dumps(list(request.configSecretKeys)),
-        **{f"PULUMI_RUNTIME_{name.upper()}": str(options[name]) for name in sorted(options)},
-    }
-
-
-def _failure(code: int) -> str:
-    if code == 0:
-        return ""
-    if code < 0:
-        return f"signal {-code} ended the program"
-    return f"the program ended with exit code {code}"
-
-
-def _plugin(directory: str, context: grpc.ServicerContext) -> list[str]:
-    """Return what runs a provider: its `__main__.py`, or the package of its pyproject.toml."""
-    if Path(directory, "__main__.py").exists():
-        return ["path", directory]
-    try:
-        project = tomllib.loads(Path(directory, "pyproject.toml").read_text())["project"]
-        return ["module", "pulumi.run.plugin", str(project["name"])]
-    except (OSError, KeyError, tomllib.TOMLDecodeError):
-        context.abort(
-            grpc.StatusCode.FAILED_PRECONDITION,
-            f"{directory} has neither a __main__.py nor a pyproject.toml with a project name",
+        yield Interpreter.of(
+            options, info.root_directory, info.program_directory, is_plugin=is_plugin
         )
+    except InterpreterError as error:
+        context.abort(grpc.StatusCode.UNKNOWN, str(error))
         raise
+
+
+def _start(
+    python: Interpreter,
+    arguments: Sequence[str],
+    variables: Mapping[str, str],
+    *,
+    cwd: str | None = None,
+    output: int | None = None,
+) -> subprocess.Popen[bytes]:
+    """Start a child in the process group of this host, which the engine interrupts at its end."""
+    try:
+        return subprocess.Popen(
+            [python.command, *arguments],
+            cwd=cwd,
+            env={**python.environment(), **variables},
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=output,
+        )
+    except OSError as error:
+        raise InterpreterError(f"{python.command}: {error.strerror}") from None

@@ -56,6 +56,8 @@ class Toolchain:
             "PATH": os.pathsep.join([str(self.bin), base.get("PATH", os.defpath)]),
             "PULUMI_HOME": str(self.pulumi_home),
             "PULUMI_SKIP_UPDATE_CHECK": "true",
+            # The language host runs `pip list`, and a pip before 24.1 then asks its index.
+            "PIP_DISABLE_PIP_VERSION_CHECK": "1",
             "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true",
             # With the default, engine and plugin spend a third of their time on garbage collection.
             "GOGC": base.get("GOGC", "800"),

@@ -8,6 +8,8 @@ PRELUDE has the names that a program can use.
 """
 
 import json
+import shutil
+import sys
 import textwrap
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
@@ -29,7 +31,7 @@ from tests.support.pangolin_server import REAL, serve
 PROJECT = """name: infra
 runtime: {name: python, options: {toolchain: pip, virtualenv: .venv}}
 """
-PACKAGE = f"""plugins: {{providers: [{{name: pic, path: {ROOT / "package"}}}]}}
+PACKAGE = """plugins: {providers: [{name: pic, path: plugin}]}
 """
 PRELUDE = '''\
 import json
@@ -139,6 +141,11 @@ class Project:
 
     def add_package(self) -> None:
         """Let the program call `remote`."""
+        # Pulumi runs a plugin only in its own `venv`, which `pulumi package add` would build.
+        plugin = shutil.copytree(
+            ROOT / "package", self.workspace.path / "plugin", ignore=shutil.ignore_patterns("venv")
+        )
+        (plugin / "venv").symlink_to(sys.prefix)
         (self.workspace.path / "Pulumi.yaml").write_text(PROJECT + PACKAGE)
 
     def preview(self, *arguments: str, **env: str) -> Answer:

@@ -94,8 +94,10 @@ def test_on_windows_pulumi_says_that_the_program_needs_wsl(stage: Stage, windows
     python.symlink_to(windows.python)
     (venv := stage.workspace.path / ".venv").unlink()
     venv.symlink_to(python.parents[1])
+    # The language host runs pip, which needs these folders on Windows.
+    folders = dict.fromkeys(("LOCALAPPDATA", "APPDATA", "ALLUSERSPROFILE"), str(python.parents[1]))
 
-    printed = stage.workspace.pulumi("preview", check=False)
+    printed = stage.workspace.pulumi("preview", check=False, **folders)
 
     assert mentions(printed, "error:", "WSL", "Windows")
     assert "Traceback" not in printed

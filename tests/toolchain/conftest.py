@@ -2,6 +2,7 @@
 
 import json
 import os
+import sys
 import uuid
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
@@ -132,7 +133,8 @@ def engine_environment(tmp_path_factory: pytest.TempPathFactory) -> dict[str, st
     layout.link_or_copy(tools.bin / layout.RUNNER, bin_ / layout.RUNNER)
     layout.write_host(Context(), bin_ / "pulumi-language-python")
     environ = {**os.environ, **tools.environment()}
-    return environ | {"PATH": f"{bin_}{os.pathsep}{os.environ['PATH']}"}
+    path = f"{bin_}{os.pathsep}{os.environ['PATH']}"
+    return environ | {"PATH": path, "PULUMI_PYTHON_CMD": sys.executable}
 
 
 @pytest.fixture

@@ -37,7 +37,7 @@ PROGRAM = """
     pulumi.export("dry", pulumi.runtime.is_dry_run())
     pulumi.export("prefix", sys.prefix)
     pulumi.export("python", shutil.which("python"))
-    pulumi.export("option", os.environ["PULUMI_RUNTIME_VIRTUALENV"])
+    pulumi.export("option", os.environ.get("PULUMI_RUNTIME_VIRTUALENV", "unset"))
     raise SystemExit(0)
 """
 
@@ -68,7 +68,7 @@ def test_a_program_runs_as_if_it_were_started_in_its_virtual_environment(project
     ]
     assert project.outputs() == {
         "name": "__main__",
-        "argv": [str(source)],
+        "argv": ["."],
         "cwd": str(source),
         "word": "imported",
         "project": "tried",
@@ -80,5 +80,5 @@ def test_a_program_runs_as_if_it_were_started_in_its_virtual_environment(project
         "dry": False,
         "prefix": str(environment),
         "python": str(environment / "bin" / "python"),
-        "option": "env",
+        "option": "unset",
     }

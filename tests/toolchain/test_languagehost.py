@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import platform
 import shlex
 import signal
 import subprocess
@@ -11,6 +10,7 @@ import venv
 from collections.abc import Iterator
 from dataclasses import dataclass
 from importlib import metadata
+from importlib.util import find_spec
 from pathlib import Path
 
 import grpc
@@ -19,14 +19,11 @@ from google.protobuf.empty_pb2 import Empty
 from google.protobuf.struct_pb2 import Struct
 from pulumi.runtime.proto import language_pb2 as proto
 from pulumi.runtime.proto.language_pb2_grpc import LanguageRuntimeStub
-from pulumi.runtime.proto.plugin_pb2 import PackageDependency, PluginDependency
+from pulumi.runtime.proto.plugin_pb2 import PackageDependency
 
-from dev.languagehost import interpreters
-from dev.languagehost.interpreters import Interpreter
 from dev.toolchain import layout
 from dev.toolchain.context import Context
-from pic.cli.project_files import environment_folder
-from tests.support.waiting import end, is_gone, pid_in, until
+from tests.support.waiting import is_gone, pid_in, until
 
 NO_ENGINE = "127.0.0.1:1"
 
@@ -39,15 +36,20 @@ class Host:
 
 @contextlib.contextmanager
 def serving(script: Path) -> Iterator[Host]:
+    variables = {"PULUMI_PYTHON_CMD": sys.executable, "PIP_DISABLE_PIP_VERSION_CHECK": "1"}
     process = subprocess.Popen(
-        [script, NO_ENGINE], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+        [script, NO_ENGINE],
+        env={**os.environ, **variables, "PIP_NO_INDEX": "1"},
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        text=True,
     )
     try:
         assert process.stdout
         with grpc.insecure_channel(f"127.0.0.1:{int(process.stdout.readline())}") as channel:
             yield Host(process, LanguageRuntimeStub(channel))
     finally:
-        process.terminate()
+        process.send_signal(signal.SIGINT)
         process.communicate(timeout=30)
 
 
@@ -79,7 +81,8 @@ def package(site: Path, name: str, plugin: str, *more: str) -> None:
     """Install the files of a package that the language host reads."""
     module = site / name.replace("-", "_")
     module.mkdir()
-    (module / "pulumi-plugin.json").write_text(plugin)
+    if plugin:
+        (module / "pulumi-plugin.json").write_text(plugin)
     dist_info = site / f"{module.name}-1.2.3.dist-info"
     dist_info.mkdir()
     lines = (f"Name: {name}", "Version: 1.2.3", *more)
@@ -88,11 +91,10 @@ def package(site: Path, name: str, plugin: str, *more: str) -> None:
 
 @pytest.fixture
 def project(tmp_path: Path) -> Path:
-    """Make a project with a virtual environment that has four packages."""
+    """Make a project with a virtual environment that has five packages."""
     venv.create(tmp_path / "env", with_pip=False)
     (site,) = (tmp_path / "env" / "lib").glob("python3.*/site-packages")
-    (site / "pip").mkdir()
-    (site / "pip" / "__main__.py").touch()
+    (site / "pip").symlink_to(Path(find_spec("pip").origin).parent)
     package(site, "pulumi-own", '{"resource": true}', "Requires-Dist: pulumi-needed (>=1)")
     package(
         site,
@@ -100,6 +102,7 @@ def project(tmp_path: Path) -> Path:
         '{"resource": true, "name": "far", "version": "v7.0.0", "server": "s"}',
     )
     package(site, "pulumi-none", '{"resource": false}')
+    package(site, "pulumi-bare", "")
     package(site, "other", "{}", 'Requires-Dist: pulumi-none; extra == "dev"')
     return tmp_path
 
@@ -112,14 +115,6 @@ def test_required_packages_are_the_installed_ones(host: Host, tmp_path: Path) ->
     ]
 
 
-def test_older_engines_get_the_same_as_required_plugins(host: Host, tmp_path: Path) -> None:
-    answer = host.calls.GetRequiredPlugins(proto.GetRequiredPluginsRequest(info=info(tmp_path)))
-
-    assert list(answer.plugins) == [
-        PluginDependency(name="kubernetes", kind="resource", version="v4.25.0")
-    ]
-
-
 def test_required_packages_come_from_the_virtual_environment_of_the_project(
     host: Host, project: Path
 ) -> None:
@@ -128,6 +123,7 @@ def test_required_packages_come_from_the_virtual_environment_of_the_project(
     )
 
     assert list(answer.packages) == [
+        PackageDependency(name="bare", kind="resource", version="v1.2.3"),
         PackageDependency(name="far", kind="resource", version="v7.0.0", server="s"),
         PackageDependency(name="own", kind="resource", version="v1.2.3"),
     ]
@@ -145,7 +141,7 @@ def test_dependencies_are_listed_with_or_without_transitive_ones(
         )
     )
 
-    installed = ("other", "pulumi-needed", "pulumi-none", "pulumi-own")
+    installed = ("other", "pulumi-bare", "pulumi-needed", "pulumi-none", "pulumi-own")
     assert [(package.name, package.version) for package in answer.dependencies] == [
         (name, "1.2.3") for name in installed if name not in hidden
     ]
@@ -159,28 +155,17 @@ def test_about_names_the_python_of_the_project(host: Host, project: Path) -> Non
     )
 
 
-def test_the_version_of_the_own_python_is_known_without_starting_it(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    (tmp_path / "env").symlink_to(sys.prefix)
-    monkeypatch.setattr(interpreters, "_DESCRIBE", "raise SystemExit(1)")
-
-    interpreter = Interpreter.of({"virtualenv": "env"}, str(tmp_path))
-
-    assert interpreter.version == platform.python_version()
-
-
-def test_a_missing_virtual_environment_is_an_error_with_the_next_step(
-    host: Host, tmp_path: Path
-) -> None:
-    with pytest.raises(grpc.RpcError) as raised:
+def test_a_missing_virtual_environment_is_an_error(host: Host, tmp_path: Path) -> None:
+    with pytest.raises(grpc.RpcError, match="env/bin/python: No such file"):
         host.calls.About(proto.AboutRequest(info=info(tmp_path, virtualenv="env")))
 
-    assert (raised.value.code(), raised.value.details()) == (
-        grpc.StatusCode.FAILED_PRECONDITION,
-        f"the virtualenv in Pulumi.yaml is {tmp_path}/env, but it has no bin/python: "
-        "create it, or name another one",
-    )
+
+@pytest.mark.parametrize(("options", "lock"), [({"toolchain": "uv"}, "other"), ({}, "uv.lock")])
+def test_another_toolchain_is_refused_and_not_taken_for_pip(host, tmp_path, options, lock):
+    (tmp_path / lock).touch()
+
+    with pytest.raises(grpc.RpcError, match="only the toolchain pip"):
+        host.calls.About(proto.AboutRequest(info=info(tmp_path, **options)))
 
 
 def test_the_host_reports_its_version_and_answers_a_handshake(host: Host) -> None:
@@ -199,15 +184,14 @@ def test_an_installation_refuses_a_link(host: Host, tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.weekly
-def test_an_installation_takes_the_environment_of_pic_init(host: Host, tmp_path: Path) -> None:
-    list(environment_folder.create(tmp_path))
-    (tmp_path / "requirements.txt").write_text("--no-index\npulumi\n")
+def test_an_installation_first_upgrades_pip_setuptools_and_wheel(host, tmp_path):
     request = proto.InstallDependenciesRequest(info=info(tmp_path, virtualenv=".venv"))
 
-    (answer,) = host.calls.InstallDependencies(request)
+    # This host has no index.
+    with pytest.raises(grpc.RpcError, match="install --upgrade pip setuptools wheel failed"):
+        list(host.calls.InstallDependencies(request))
 
-    assert answer.stdout.decode() == f"the program runs in {tmp_path}/.venv/bin/python\n"
+    assert (tmp_path / ".venv/bin/python").exists()
 
 
 def test_an_environment_without_pip_cannot_list_its_packages(host: Host, tmp_path: Path) -> None:
@@ -218,29 +202,36 @@ def test_an_environment_without_pip_cannot_list_its_packages(host: Host, tmp_pat
         host.calls.GetRequiredPackages(request)
 
 
-@pytest.mark.slow
-def test_a_missing_environment_is_built_from_the_requirements(host: Host, tmp_path: Path) -> None:
-    (tmp_path / "requirements.txt").write_text("--no-index\nabsent-package\n")
+def test_a_pip_that_crashes_fails_the_list(host, tmp_path):
+    venv.create(tmp_path / "env", with_pip=False)
+    (site,) = tmp_path.glob("env/lib/python3.*/site-packages")
+    (site / "pip").mkdir()
+    (site / "pip/__main__.py").write_text("raise KeyError('LOCALAPPDATA')")
     request = proto.GetRequiredPackagesRequest(info=info(tmp_path, virtualenv="env"))
 
-    with pytest.raises(grpc.RpcError, match="No matching distribution found for absent-package"):
+    with pytest.raises(grpc.RpcError, match="LOCALAPPDATA"):
         host.calls.GetRequiredPackages(request)
 
 
-def test_pythonsafepath_in_the_environment_changes_nothing(host: Host, tmp_path: Path) -> None:
-    (tmp_path / "__main__.py").write_text("import sys\nprint(sys.path[:2])\n")
-    request = proto.RunPluginRequest(
-        pwd=str(tmp_path), env=["PYTHONSAFEPATH=1"], info=info(tmp_path)
-    )
+@pytest.mark.slow
+def test_a_missing_environment_is_built_before_its_packages_are_listed(host, tmp_path):
+    request = proto.GetRequiredPackagesRequest(info=info(tmp_path, virtualenv="env"))
 
-    printed = b"".join(part.stdout for part in host.calls.RunPlugin(request)).decode()
+    with pytest.raises(grpc.RpcError, match="env/bin/python -m pip install"):
+        host.calls.GetRequiredPackages(request)
 
-    expected = [str(tmp_path), str(tmp_path)]  # runpy adds a directory a second time
-    assert printed == f"{expected}\n"
+
+def test_a_provider_runs_only_in_its_own_environment(host, tmp_path):
+    (tmp_path / "__main__.py").touch()
+    request = proto.RunPluginRequest(pwd=str(tmp_path), info=info(tmp_path), kind="resource")
+
+    with pytest.raises(grpc.RpcError, match="venv/bin/python: No such file"):
+        list(host.calls.RunPlugin(request))
 
 
 def run_plugin(host: Host, directory: Path, *args: str) -> tuple[bytes, bytes, list[int]]:
     """Run a provider, and return its output on each stream and the reported exit codes."""
+    (directory / "venv").symlink_to(sys.prefix)
     request = proto.RunPluginRequest(
         pwd=str(directory), args=args, env=["WORD=hello"], info=info(directory), kind="resource"
     )
@@ -275,7 +266,7 @@ def test_a_provider_may_print_more_than_fits_into_one_message(host: Host, tmp_pa
 
     printed, trouble, codes = run_plugin(host, tmp_path)
 
-    assert (len(printed), trouble, codes) == ((5 << 20) + 1, b"", [0])
+    assert (len(printed), trouble, codes) == ((5 << 20) + 1, b"", [])
 
 
 def test_a_directory_without_a_provider_is_an_error_that_names_it(
@@ -284,92 +275,80 @@ def test_a_directory_without_a_provider_is_an_error_that_names_it(
     with pytest.raises(grpc.RpcError) as raised:
         run_plugin(host, tmp_path)
 
-    assert raised.value.details() == (
-        f"{tmp_path} has neither a __main__.py nor a pyproject.toml with a project name"
-    )
+    assert raised.value.details() == f"{tmp_path} has no __main__.py"
+
+
+WAITS = """
+import os, pathlib, signal, sys, threading
+signal.signal(signal.SIGINT, {handler})
+pathlib.Path({folder!r}, "own").write_text(f"{{os.getpid()}}\\n")
+while True:
+    threading.Event().wait(0.05)
+"""
 
 
 @pytest.fixture
 def waiting_provider(tmp_path: Path) -> proto.RunPluginRequest:
-    """Make a provider that writes its process id and that of a child, and then waits."""
-    (tmp_path / "__main__.py").write_text(
-        "import os, subprocess, pathlib\n"
-        "child = subprocess.Popen(['sleep', '600'])\n"
-        "pathlib.Path('child').write_text(f'{child.pid}\\n')\n"
-        "pathlib.Path('own').write_text(f'{os.getpid()}\\n')\n"
-        "child.wait()\n"
-    )
-    env = [f"PATH={os.environ['PATH']}"]
-    return proto.RunPluginRequest(pwd=str(tmp_path), env=env, info=info(tmp_path))
+    """Make a provider that writes its process id, and then waits and ignores SIGINT."""
+    program = WAITS.format(handler="signal.SIG_IGN", folder=str(tmp_path))
+    (tmp_path / "__main__.py").write_text(program)
+    (tmp_path / "venv").symlink_to(sys.prefix)
+    return proto.RunPluginRequest(pwd=str(tmp_path), info=info(tmp_path))
 
 
 def test_a_provider_ends_with_its_call(
     host: Host, waiting_provider: proto.RunPluginRequest
 ) -> None:
     call = host.calls.RunPlugin(waiting_provider)
-    pids = [pid_in(Path(waiting_provider.pwd, name)) for name in ("own", "child")]
+    pid = pid_in(Path(waiting_provider.pwd, "own"))
 
     call.cancel()
 
-    until(lambda: all(map(is_gone, pids)), "the provider and its child end")
-
-
-def test_a_cancel_ends_every_child_and_its_descendants(
-    host: Host, waiting_provider: proto.RunPluginRequest
-) -> None:
-    call = host.calls.RunPlugin(waiting_provider)
-    pids = [pid_in(Path(waiting_provider.pwd, name)) for name in ("own", "child")]
-
-    host.calls.Cancel(Empty())
-
-    assert list(call) == [proto.RunPluginResponse(exitcode=-signal.SIGTERM)]
-    # The host can wait only for its own child. The grandchild dies when the kernel next runs it.
-    until(lambda: all(map(is_gone, pids)), "the provider and its child end")
+    until(lambda: is_gone(pid), "the provider ends")
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
-def test_a_signal_ends_the_host_quietly_with_its_children(
-    script: Path, waiting_provider: proto.RunPluginRequest, number: signal.Signals
-) -> None:
+@pytest.mark.parametrize(
+    ("handler", "error"),
+    [
+        ("lambda *_: sys.exit(32)", ""),
+        ("lambda *_: sys.exit(7)", "program exited with non-zero exit code: 7"),
+        ("lambda *_: sys.exit(0)", "problem executing program: context canceled"),
+        ("signal.SIG_IGN", "program exited with non-zero exit code: -1"),
+    ],
+    ids=["bails", "fails", "succeeds", "is killed"],
+)
+def test_a_cancel_interrupts_the_program_and_leaves_a_provider_running(
+    tmp_path, waiting_provider, handler, error
+):
+    script = tmp_path / "bin/pulumi-language-python"
+    layout.write_host(Context(), script)
+    runner = WAITS.format(handler=handler, folder=str(script.parent))
+    script.with_name(layout.RUNNER).write_text(runner)
+    with serving(script) as host:
+        provider = host.calls.RunPlugin(waiting_provider)
+        run = host.calls.Run.future(proto.RunRequest(info=info(tmp_path)))
+        program_pid, provider_pid = pid_in(script.with_name("own")), pid_in(tmp_path / "own")
+
+        host.calls.Cancel(Empty())
+
+        assert run.result() == proto.RunResponse(error=error, bail=not error)
+        assert (is_gone(program_pid), is_gone(provider_pid)) == (True, False)
+        provider.cancel()
+
+
+@pytest.mark.slow
+def test_an_interrupt_ends_the_host_quietly_with_its_children(script, waiting_provider):
     with serving(script) as host:
         call = host.calls.RunPlugin(waiting_provider)
-        pids = [pid_in(Path(waiting_provider.pwd, name)) for name in ("own", "child")]
+        pid = pid_in(Path(waiting_provider.pwd, "own"))
 
-        host.process.send_signal(number)
+        host.process.send_signal(signal.SIGINT)
         printed, errors = host.process.communicate(timeout=30)
         call.cancel()
 
     assert (host.process.returncode, printed, errors) == (0, "", "")
-    until(lambda: all(map(is_gone, pids)), "the provider and its child end")
-
-
-def test_no_signal_is_lost_among_many_from_a_running_engine(script: Path) -> None:
-    with serving(script) as host:
-        for _ in range(20):
-            host.process.send_signal(signal.SIGHUP)
-        assert host.calls.GetPluginInfo(Empty()).version == metadata.version("pulumi")
-
-        host.process.send_signal(signal.SIGHUP)
-        host.process.send_signal(signal.SIGTERM)
-        printed, errors = host.process.communicate(timeout=30)
-
-    assert (host.process.returncode, printed, errors) == (0, "", "")
-
-
-def test_a_provider_does_not_outlive_a_host_that_is_killed(
-    script: Path, waiting_provider: proto.RunPluginRequest
-) -> None:
-    with serving(script) as host:
-        call = host.calls.RunPlugin(waiting_provider)
-        own, child = (pid_in(Path(waiting_provider.pwd, name)) for name in ("own", "child"))
-
-        host.process.kill()
-        try:
-            until(lambda: is_gone(own), "the provider ends")
-        finally:
-            end(child)
-            call.cancel()
+    until(lambda: is_gone(pid), "the provider ends")
 
 
 @pytest.mark.slow
@@ -383,4 +362,4 @@ def test_a_host_ends_at_once_if_its_engine_has_already_ended(script: Path) -> No
         check=False,
     )
 
-    assert (process.returncode, process.stdout, process.stderr) == (1, "", "")
+    assert (process.returncode, process.stderr) == (0, "")

@@ -135,6 +135,7 @@ def test_the_environment_puts_the_toolchain_first_and_keeps_the_engine_offline()
         "PATH": "/tools/bin:/usr/bin",
         "PULUMI_HOME": "/tools/home",
         "PULUMI_SKIP_UPDATE_CHECK": "true",
+        "PIP_DISABLE_PIP_VERSION_CHECK": "1",
         "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true",
         "GOGC": "800",
     }
