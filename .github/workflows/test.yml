@@ -1,7 +1,12 @@
 # Runs all that `make ci` runs and more, in parallel jobs. The workflow `release` waits for them too.
 name: test
 
-on: [pull_request, workflow_call]
+on:
+  pull_request:
+  # The default branch, so that a tag is never the first run of these tests.
+  push:
+    branches: [main]
+  workflow_call:
 
 permissions: {}
 
@@ -29,15 +34,14 @@ jobs:
     permissions:
       contents: read
     env:
-      PIC_NEEDS_PROGRAMS: "1" # As in make ci, a test fails if its program is missing.
+      PIC_NEEDS_PROGRAMS: "1" # As in make ci, a test fails if it lacks a program or a namespace.
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
       - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
         with: {python-version: "3.11"}
-      # Without this, Ubuntu gives these jobs no network namespace.
-      - if: startsWith(matrix.arguments, 'test-runners') || matrix.arguments == 'test-stranger'
-        run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
+      # Without this, Ubuntu gives the tests no namespace for a network, mounts or processes.
+      - run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
       # make servers unpacks some packages, and can refresh their lists only as root.
       # The runner's image has Chromium and PostgreSQL.
       - run: sudo apt-get update && sudo apt-get install --yes dnsmasq-base

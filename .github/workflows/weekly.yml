@@ -34,13 +34,13 @@ jobs:
     env:
       # Some searches count up from their seed. The appended zero keeps the weeks apart.
       SEED: ${{ inputs.seed || format('{0}0', github.run_number) }}
-      PIC_NEEDS_PROGRAMS: "1" # As in make ci, a test fails if its program is missing.
+      PIC_NEEDS_PROGRAMS: "1" # As in make ci, a test fails if it lacks a program or a namespace.
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
       - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
         with: {python-version: "3.11"}
-      # make servers needs the lists of packages, and the tests of the runners a network namespace.
+      # make servers needs the lists of packages, and some tests need namespaces.
       - if: matrix.arguments == 'test-all'
         run: |
           sudo apt-get update

@@ -28,7 +28,9 @@ def test_the_code_of_a_pull_request_gets_no_secret_and_cannot_write():
     workflow = yaml.safe_load(text)
     (job,) = workflow["jobs"].values()
 
-    assert workflow[True] == ["pull_request", "workflow_call"]  # YAML reads `on` as a boolean
+    # YAML reads `on` as a boolean. A tag starts these jobs only through the workflow `release`.
+    triggers = {"pull_request": None, "push": {"branches": ["main"]}, "workflow_call": None}
+    assert workflow[True] == triggers
     assert job["permissions"] == {"contents": "read"}
     assert job["steps"][0]["with"] == {"persist-credentials": False}
     assert "secrets." not in text
@@ -87,6 +89,14 @@ def test_a_job_fails_if_a_program_is_missing(name):
     (job,) = yaml.safe_load((WORKFLOWS / name).read_text())["jobs"].values()
 
     assert job["env"]["PIC_NEEDS_PROGRAMS"] == "1"
+
+
+def test_every_job_of_a_pull_request_may_create_namespaces():
+    (job,) = yaml.safe_load((WORKFLOWS / "test.yml").read_text())["jobs"].values()
+
+    (step,) = (step for step in job["steps"] if "unprivileged_userns=0" in step.get("run", ""))
+
+    assert "if" not in step
 
 
 def test_a_release_is_published_only_after_the_jobs_of_a_pull_request():

@@ -21,6 +21,7 @@ from dev.pihole import PiHole
 from tests.engine.records import IP, MANUAL, Registry
 from tests.engine.stage import SECONDS, PicRun, Stage
 from tests.support.containerfile import CONTAINERFILE, ROOT, copied_paths
+from tests.support.installed import require_namespace
 from tests.support.waiting import until
 
 PIC_USER = ("--map-user=65532", "--map-group=65532", "--keep-caps")
@@ -34,15 +35,9 @@ exec "$@"
 """
 
 
-def can_mount() -> bool:
-    """Return whether this machine allows mounts in a namespace of our own."""
-    if shutil.which("unshare") is None:
-        return False
-    trial = (*UNSHARE, "mount", "-o", "remount,ro,bind", "/")
-    return subprocess.run(trial, check=False, capture_output=True).returncode == 0
-
-
-pytestmark = pytest.mark.skipif(not can_mount(), reason="needs a mount namespace")
+@pytest.fixture(scope="module", autouse=True)
+def mount_namespace():
+    require_namespace(*UNSHARE, "mount", "-o", "remount,ro,bind", "/")
 
 
 def lay_out(root: Path, stage: Stage) -> dict[str, str]:

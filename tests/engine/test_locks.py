@@ -4,7 +4,6 @@ import json
 import os
 import signal
 import socket
-import subprocess
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
@@ -13,6 +12,7 @@ import pytest
 from tests.engine.processes import is_engine, only
 from tests.engine.stage import SECONDS, PicRun, Stage
 from tests.support.facts import mentions
+from tests.support.installed import require_namespace
 from tests.support.waiting import until
 
 # It gives a command its own process ids, as a container does, but the host name of this machine.
@@ -85,8 +85,7 @@ def test_the_lock_of_a_killed_plain_up_goes(busy_stage: Stage) -> None:
 
 
 def test_a_live_lock_of_a_container_with_this_host_name_stays(busy_stage: Stage) -> None:
-    if subprocess.run([*UNSHARE, "true"], check=False).returncode:
-        pytest.skip("no pid namespace without more rights")
+    require_namespace(*UNSHARE, "true")
     with stopped_run(busy_stage, contained(busy_stage)):
         before = names(busy_stage)
         lock = json.loads((busy_stage.locks / before[0]).read_text())

@@ -13,18 +13,22 @@ from dev.toolchain import Toolchain
 from dev.toolchain.context import Context
 from tests.runners.machine import Machine, open_machine
 from tests.runners.source import Source
+from tests.support.installed import end_without
 
 HERE = Path(__file__).parent
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    is_ready = network.is_isolated() and wheels.find(Context())
-    reason = "a runner starts only in a network namespace with only loopback: make test-runners"
     for item in items:
         if HERE in item.path.parents:
             item.add_marker(pytest.mark.engine)
-            item.add_marker(pytest.mark.skipif(not is_ready, reason=reason))
+
+
+@pytest.fixture(scope="session", autouse=True)
+def network_namespace():
+    if not (network.is_isolated() and wheels.find(Context())):
+        end_without("network namespace with only loopback", "make test-runners")
 
 
 @pytest.fixture(scope="session")

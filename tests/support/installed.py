@@ -1,7 +1,8 @@
-"""Gives a test a program that `make servers` installs, and skips one whose program is missing."""
+"""Gives a test a program that `make servers` installs, and skips one that lacks what it needs."""
 
 import os
 import shutil
+import subprocess
 from contextlib import contextmanager
 from pathlib import Path
 from typing import NoReturn
@@ -16,9 +17,19 @@ MISSING = [name for name in ("git", "openssl", "unshare") if not shutil.which(na
 
 
 def end_without(missing: str, remedy: str = "make servers") -> NoReturn:
-    """Skip a test that lacks a program. Under `make ci` it fails."""
+    """Skip a test that lacks a program or a namespace. Under `make ci` it fails."""
     end = pytest.fail if os.environ.get("PIC_NEEDS_PROGRAMS") else pytest.skip
     end(f"no {missing}: run `{remedy}`")
+
+
+def require_namespace(*command):
+    """End a test like `end_without`, unless a command that begins with `unshare` succeeds."""
+    if not shutil.which(command[0]):
+        end_without("unshare", "apt-get install util-linux")
+    tried = subprocess.run(command, capture_output=True, text=True, check=False)
+    if tried.returncode:
+        remedy = "sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0"
+        end_without(f"namespace ({tried.stderr.strip()})", remedy)
 
 
 def required(program: Program) -> Path:

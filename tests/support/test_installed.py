@@ -7,7 +7,7 @@ import pytest
 from dev.runners import __main__ as runners
 from dev.runners import network
 from dev.setup.programs import Program
-from tests.support.installed import required
+from tests.support.installed import require_namespace, required
 
 SKIPPED, FAILED = pytest.skip.Exception, pytest.fail.Exception
 
@@ -18,6 +18,16 @@ def test_a_missing_program_fails_a_test_only_if_programs_are_needed(monkeypatch,
 
     with pytest.raises((SKIPPED, FAILED), match="make servers") as ended:
         required(Program("no-such-program", "no-such-package", ""))
+
+    assert ended.type is expected
+
+
+@pytest.mark.parametrize(("needed", "expected"), [("", SKIPPED), ("1", FAILED)])
+def test_a_refused_namespace_fails_only_if_programs_are_needed(monkeypatch, needed, expected):
+    monkeypatch.setenv("PIC_NEEDS_PROGRAMS", needed)
+
+    with pytest.raises((SKIPPED, FAILED), match="not permitted") as ended:
+        require_namespace("sh", "-c", "echo not permitted >&2; exit 1")
 
     assert ended.type is expected
 

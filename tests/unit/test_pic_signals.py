@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.installed import require_namespace
+
 ROOT = Path(__file__).parents[2]
 UNSHARE = ("unshare", "--map-root-user", "--pid", "--fork", "--kill-child")
 MOMENTS = {
@@ -22,8 +24,7 @@ MOMENTS = {
 @pytest.mark.parametrize("moment", MOMENTS)
 @pytest.mark.parametrize("number", ["SIGTERM", "SIGINT"])
 def test_a_signal_during_the_start_ends_process_1(tmp_path, moment, number):
-    if subprocess.run([*UNSHARE, "true"], check=False).returncode:
-        pytest.skip("no pid namespace without more rights")
+    require_namespace(*UNSHARE, "true")
     number = signal.Signals[number].value
     (tmp_path / MOMENTS[moment]).write_text(f"import os; os.kill(os.getpid(), {number})")
     environment = {
