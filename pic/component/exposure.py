@@ -11,6 +11,7 @@ from pulumi import Input
 from pic.backend import components
 from pic.component import arguments, deployment
 from pic.core import component_wording, wording
+from pic.engine.declare import interrupts
 
 _Names: TypeAlias = Input[Sequence[Input[str]]]
 Access: TypeAlias = Literal[
@@ -315,6 +316,7 @@ class Exposure(pulumi.ComponentResource):
         wording.set_renderer(component_wording.get_renderer())
         arguments.check(name, values, others, ingresses)
         deployment.claim_name(name, opts)
+        interrupts.exit_on_interrupt()
         # The engine would show each changed input as a change of the component itself.
         super().__init__(components.TYPE, name, None, opts)
         self.hosts = deployment.start(self, name, ingresses, values, opts)

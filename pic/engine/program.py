@@ -24,7 +24,7 @@ from pic.core.errors import (
     PicError,
     RefusedError,
 )
-from pic.engine.declare import engine_log, registration, stack_outputs
+from pic.engine.declare import engine_log, interrupts, registration, stack_outputs
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.hooks import Hooks
 from pic.engine.declare.plan_messages import PlanView
@@ -85,6 +85,7 @@ def run(
     """
     # A run is short and frees little memory, so garbage collection only costs time.
     gc.disable()
+    interrupts.exit_on_interrupt()
     argv = processes.read_cli_arguments()
     renderer = project_file.find_schedule(Path(), pulumi.get_stack()) or wording.PlainPulumi
     command = command_name.find_command_under_pulumi(environment)
@@ -112,6 +113,7 @@ def run(
                     context, environment, Clock(engine_log.info)
                 )
             final = FinalPlan(context, _find_state(new_engine), RunMode.PULUMI)
+            _report_unread_targets(final, argv, environment)
             bind_hook_context(EnginePass.for_deployment(final), hooks)
             checks = _build_checks(lambda: cluster.check_unchanged(resolve()), argv, environment)
             engine_pass, shown = _begin_pass(final, checks)
@@ -145,6 +147,21 @@ def _check_cluster_first(transport: Transport, settings: Settings, operation: st
             f" {settings.cluster_id} ({wording.name_setting('clusterId')}). Check"
             f" {wording.name_setting('context')} and KUBECONFIG before you act on anything below."
         )
+
+
+def _report_unread_targets(
+    final: FinalPlan, argv: Sequence[str] | None, environment: Mapping[str, str]
+) -> None:
+    """Name an unread target now, if the run will not get to its end, or is only a preview.
+
+    Raises:
+        TargetError: A target rejects the credential, so the refresh would fail.
+    """
+    if project_file.asks_for_refresh(Path()) and selection.stops_at_refresh(argv, environment):
+        unread.check_credentials(final.context, final.state)
+    if selection.parse_operation(argv) == "preview":
+        for failure in final.context.plan.unread:
+            engine_log.warn(str(failure))
 
 
 def _build_checks(

@@ -265,7 +265,7 @@ async def register(
         await registration.register_in_order(order)
         return
     if pulumi.runtime.is_dry_run():
-        await _register_for_preview(order, checks)
+        await _register_for_preview(context, order, checks)
         return
     if checks.may_skip or engine_pass.is_refused:
         # The next run must not take the plan, or the serials of its register, for deployed.
@@ -374,7 +374,7 @@ def _record_write_outcomes(context: RunContext, failed: Collection[str], checks:
     write_record.post_failure_events(context, reasons, checks.warn)
 
 
-async def _register_for_preview(order: Order, checks: Checks) -> None:
+async def _register_for_preview(context: RunContext, order: Order, checks: Checks) -> None:
     failed = None
     try:
         # A preview writes nothing, so it can show the hosts before the register, for the reader.
@@ -383,7 +383,9 @@ async def _register_for_preview(order: Order, checks: Checks) -> None:
         )
         failed = await registration.register_in_order(reordered)
     finally:
-        if failed != frozenset() and checks.notes_failures:
+        # No flag gets past a rejected credential.
+        is_avoidable = failed != frozenset() and not unread.list_rejecting_targets(context)
+        if is_avoidable and checks.notes_failures:
             checks.warn(describe_stopped_preview())
 
 

@@ -11,6 +11,7 @@ import os
 import signal
 import sys
 from collections.abc import Awaitable, Callable
+from functools import cached_property
 from importlib.metadata import PackageNotFoundError, version
 from typing import Any
 
@@ -21,7 +22,7 @@ from pulumi.runtime.proto import provider_pb2_grpc
 
 from pic.backend import components
 from pic.core import component_wording, envelope, runner_commands, wording
-from pic.core.errors import PicError
+from pic.core.errors import FailureClass, PicError, TargetError
 from pic.targets.base import partial
 
 DISTRIBUTION = "pangolin-ingress-controller"
@@ -54,6 +55,8 @@ def _wrap_with_plain_errors(method: Callable[..., Awaitable[Any]]) -> Any:
             if isinstance(cause, partial.PartialError):
                 trailing = partial.build_error_metadata(cause)
                 cause = cause.reason
+            if method is ProviderServicer.Read:
+                cause = servicer.shorten_repeated_rejection(cause, request.urn)
             message = runner_commands.escape_for_pulumi(envelope.pack_error(cause))
             await context.abort(grpc.StatusCode.UNKNOWN, message, trailing)
 
@@ -69,6 +72,21 @@ class Servicer(ProviderServicer):
     Read = _wrap_with_plain_errors(ProviderServicer.Read)
     Update = _wrap_with_plain_errors(ProviderServicer.Update)
     Delete = _wrap_with_plain_errors(ProviderServicer.Delete)
+
+    @cached_property
+    def _first_rejected(self) -> dict[str, str]:
+        """The name of the first resource that could not be read, by the cause."""
+        return {}
+
+    def shorten_repeated_rejection(self, error: PicError, urn: str) -> PicError:
+        """Return the error of a read. A rejected credential fails each, and is explained once."""
+        if not isinstance(error, TargetError) or error.kind is not FailureClass.AUTH:
+            return error
+        name = urn.rpartition("::")[2]
+        first = self._first_rejected.setdefault(str(error), name)
+        if first == name:
+            return error
+        return TargetError(f"not read, for the same reason as {first}", kind=error.kind)
 
 
 async def serve(

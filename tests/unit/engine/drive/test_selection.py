@@ -82,3 +82,19 @@ def test_a_project_can_ask_for_a_refresh(tmp_path, text, refreshes):
     (tmp_path / "Pulumi.yaml").write_text(f"name: infra\n{text}\n")
 
     assert project_file.asks_for_refresh(tmp_path) is refreshes
+
+
+@pytest.mark.parametrize(
+    ("words", "environment", "stops"),
+    [
+        (["up", "--yes", "--skip-preview"], {}, True),
+        (["preview", "--refresh=true"], {}, True),
+        (["preview", "--refresh=false"], {}, False),
+        (["up", "--continue-on-error"], {}, False),
+        (["up"], {"PULUMI_CONTINUE_ON_ERROR": "true"}, False),
+        (["up", "--target", "urn"], {}, False),
+        (None, {}, False),
+    ],
+)
+def test_a_failed_refresh_ends_a_run_unless_an_option_may_get_past_it(words, environment, stops):
+    assert selection.stops_at_refresh(words, environment) is stops
