@@ -85,7 +85,9 @@ class Parser(argparse.ArgumentParser):
                 return f"there is no flag --dry-run. {_describe_dry_run_alternative(self.verb)}"
             known = _list_long_flags(self.verb)
             return message + (
-                _suggest_setting(flag[1], known) or _suggest_nearest_name(flag[1], known)
+                _suggest_output_format(flag[1], self.verb)
+                or _suggest_setting(flag[1], known)
+                or _suggest_nearest_name(flag[1], known)
             )
         return message
 
@@ -151,6 +153,15 @@ def _describe_dry_run_alternative(verb: argparse.ArgumentParser) -> str:
         f"To see what {wording.format_command('up')} would change,"
         f" run {wording.format_command('diff')}"
     )
+
+
+def _suggest_output_format(flag: str, verb: argparse.ArgumentParser) -> str:
+    """Return how to choose the format that a flag such as `--json` names; else an empty text."""
+    output = verb._option_string_actions.get("--output")  # noqa: SLF001 - argparse has no public name for it
+    name = flag.removeprefix("--")
+    if output and name in (output.choices or ()):
+        return f". Did you mean --output {name}?"
+    return ""
 
 
 def _suggest_setting(flag: str, known: Sequence[str]) -> str:

@@ -141,3 +141,18 @@ def test_two_streams_into_one_file_have_one_reader(tmp_path, monkeypatch):
         monkeypatch.setattr("sys.stderr", log)
 
         assert (apart, screen.is_shared()) == (False, True)
+
+
+@pytest.mark.parametrize(
+    ("verb", "name"),
+    [("diff", "json"), ("status", "json"), ("import", "yaml"), ("diff", "markdown")],
+)
+def test_a_format_as_a_flag_leads_to_the_flag_for_the_output(verb, name, capsys):
+    code, _, err = run_pic(capsys, verb, f"--{name}")
+
+    assert code == 2
+    assert says(err.splitlines()[-1], f"--output {name}")
+
+
+def test_a_verb_without_a_format_proposes_none(capsys):
+    assert "--output" not in run_pic(capsys, "destroy", "--json")[2]
