@@ -12,6 +12,8 @@ from pic.settings.other_sources import PROJECT, PROJECT_FILES, find_project_file
 from pic.settings.readers import describe_value
 
 NAME = "Pulumi.yaml"
+PIP = "pip"
+UV = "uv"
 
 
 def refuse_foreign(root: Path) -> None:
@@ -88,11 +90,30 @@ def asks_for_refresh(root: Path) -> bool:
     return _read_option(root, "options", "refresh") == "always"
 
 
-def _read_option(root: Path, section: str, key: str) -> str:
+def find_toolchain(root: Path) -> str:
+    """Return the tool with which Pulumi installs and lists the packages of a project.
+
+    The order is that of ResolveToolchain of pulumi/pulumi. A project that pic has yet to write will
+    name pip.
+    """
+    if not find_project_file(root):
+        return PIP
+    if named := _read_option(root, "runtime", "options", "toolchain"):
+        return named
+    folders = (root.absolute(), *root.absolute().parents)
+    for toolchain in (UV, "poetry"):
+        if any((folder / f"{toolchain}.lock").exists() for folder in folders):
+            return toolchain
+    return PIP
+
+
+def _read_option(root: Path, *keys: str) -> str:
     name = find_project_file(root) or NAME
     try:
-        project: Any = yaml_text.read(root / name)
-        return str(project[section][key] or "")
+        value: Any = yaml_text.read(root / name)
+        for key in keys:
+            value = value[key]
+        return str(value or "")
     except (OSError, ValueError, KeyError, TypeError):
         return ""  # the engine reports a file that it cannot read
 

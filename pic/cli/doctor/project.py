@@ -128,7 +128,7 @@ def examine_plain_pulumi(context: DoctorContext, project: Raw) -> Iterator[Findi
     """
     runtime = project.get("runtime")
     options = runtime.get("options") if isinstance(runtime, dict) else None
-    if not isinstance(options, dict) or options.get("toolchain", "pip") != "pip":
+    if not isinstance(options, dict) or not environment_folder.is_needed(context.root):
         return
     if not (name := options.get("virtualenv")):
         return

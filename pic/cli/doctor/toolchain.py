@@ -1,6 +1,5 @@
 """Checks the Pulumi CLI, its Kubernetes plugin, and the Python packages."""
 
-import sys
 from collections.abc import Iterator, Sequence
 from importlib import metadata
 from pathlib import Path
@@ -9,6 +8,7 @@ from pic.backend.installation import PLUGIN_SDK, find_cached_plugins, get_pulumi
 from pic.cli.project_files import requirements
 from pic.core import wording
 from pic.report.findings import Finding, make_failure, make_pass, make_skip, make_warning, run_check
+from pic.settings import project_file
 from pic.targets.base.doctor_context import DoctorContext
 
 # The first CLI with an exit code for a stack that does not exist. Pulumi.yaml demands the same.
@@ -61,8 +61,10 @@ def _check_plugin(context: DoctorContext) -> Iterator[Finding]:
         yield make_failure(name, f"the Python package {SDK} is missing", f"install {REQUIREMENTS}")
     elif not PLUGIN_MINIMUM <= version < PLUGIN_END:
         versions = f">={_format_version(PLUGIN_MINIMUM)},<{_format_version(PLUGIN_END)}"
+        uses_uv = project_file.find_toolchain(context.root) == project_file.UV
+        install = "uv add" if uses_uv else "pip install"
         yield make_failure(
-            name, f"pic is not tested with {SDK} {sdk}", f'pip install "{SDK}{versions}"'
+            name, f"pic is not tested with {SDK} {sdk}", f'{install} "{SDK}{versions}"'
         )
     elif version in cached:
         yield make_pass(name, f"kubernetes {sdk}")
@@ -93,7 +95,9 @@ def _check_packages(file: Path) -> Iterator[Finding]:
     if SDK in different:
         remedy = f"install {SDK}=={pins[SDK]} beside pic, with the tool that installed pic"
         yield make_warning(name, requirements.find_plugin_mismatch(written), remedy)
-    elif (missing or different) and not _is_project_python(file.parent):
+    elif (toolchain := project_file.find_toolchain(file.parent)) != project_file.PIP:
+        yield make_skip(name, f"{toolchain}.lock pins the packages of this project")
+    elif (missing or different) and not requirements.is_project_python(file.parent):
         # pipx and uv tool choose the versions themselves, and pip does not reach them.
         yield make_pass(name, f"pic brings its own packages. {REQUIREMENTS} is for clones and CI")
     elif missing:
@@ -109,11 +113,6 @@ def _check_packages(file: Path) -> Iterator[Finding]:
         yield make_warning(name, message, remedy)
     else:
         yield make_pass(name, f"{len(pins)} installed in their pinned versions")
-
-
-def _is_project_python(root: Path) -> bool:
-    """Say whether this Python is an environment in the folder of the project."""
-    return Path(sys.prefix).parent.resolve() == root.resolve()
 
 
 def _read_installed_version(package: str) -> str | None:

@@ -1,6 +1,7 @@
 """Makes the `.venv` of a project, in which a plain `pulumi up` finds the packages of this pic.
 
 It is a real folder, because `pulumi install` runs `python -m venv` on it, which refuses a link.
+Only a project whose toolchain is pip needs this. uv and Poetry keep their environments themselves.
 """
 
 import os
@@ -16,12 +17,18 @@ from pathlib import Path
 from pic.cli.project_files import requirements
 from pic.core import command_name, wording
 from pic.core.version import installed_version
+from pic.settings import project_file
 
 NAME = ".venv"
 _SECONDS = 30
 _WHERE = "import importlib.util as it; print(it.find_spec('pic').submodule_search_locations[0])"
 _MISSING = """import importlib.util, sys
 print(*(name for name in sys.argv[1:] if not importlib.util.find_spec(name)))"""
+
+
+def is_needed(root: Path) -> bool:
+    """Say whether pic looks after the environment of a project."""
+    return project_file.find_toolchain(root) == project_file.PIP
 
 
 def create(root: Path) -> Iterator[str]:
@@ -45,8 +52,7 @@ def repair(root: Path) -> Iterator[str]:
     if not link.is_symlink():
         return
     # A process that was started through the link still imports through it.
-    is_in_use = Path(sys.prefix).parent.resolve() == root.resolve()
-    if link.resolve() != Path(sys.prefix).resolve() or is_in_use:
+    if link.resolve() != Path(sys.prefix).resolve() or requirements.is_project_python(root):
         yield f"{NAME} is a symbolic link. Remove the link before you run pulumi install"
         return
     link.unlink()
@@ -78,8 +84,7 @@ def find_problem(
 
 def describe_damage(root: Path, environment: Mapping[str, str]) -> str:
     """Say that an existing environment cannot run pic, as after pic was uninstalled; else empty."""
-    folder = root / NAME
-    if not os.path.lexists(folder):
+    if not (is_needed(root) and os.path.lexists(root / NAME)):
         return ""
     problem = find_problem(root, NAME, environment)
     if not problem:
@@ -89,6 +94,8 @@ def describe_damage(root: Path, environment: Mapping[str, str]) -> str:
     # Beside the requirements of another program, the environment is that program's too.
     if written and not requirements.find_pic_line(written):
         return damage
+    if requirements.is_project_python(root):
+        return f"{damage}. Remove {NAME}, and run pulumi install"
     return f"{damage}. Remove {NAME}, and run {wording.format_stack_command('init')} again"
 
 

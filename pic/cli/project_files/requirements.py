@@ -8,6 +8,7 @@ import contextlib
 import hashlib
 import os
 import re
+import sys
 from collections.abc import Mapping
 from dataclasses import dataclass
 from importlib import metadata
@@ -102,6 +103,11 @@ def is_clone(root: Path) -> bool:
     return (root / "pic/__main__.py").exists() and not (root / "pic" / project_file.NAME).exists()
 
 
+def is_project_python(root: Path) -> bool:
+    """Say whether this pic runs in an environment in the project, which no cure may delete."""
+    return Path(sys.prefix).parent.resolve() == root.resolve()
+
+
 def read_file(root: Path) -> str:
     """Return the text of a project's requirements; empty if it has none."""
     path = root / FILE
@@ -135,7 +141,10 @@ def advise_renewal(root: Path, job_flags: str = "") -> str:
     if not os.path.lexists(root / FILE):
         return f"To write {FILE}, run {init}"
     if _OWN_HEAD.match(written):
-        return f"To use this pic, delete {FILE} and .venv, and run {init} again"
+        if project_file.find_toolchain(root) == project_file.UV:
+            return f"To use this pic, delete {FILE}, and run {init} and then uv add -r {FILE}"
+        outdated = FILE if is_project_python(root) else f"{FILE} and .venv"
+        return f"To use this pic, delete {outdated}, and run {init} again"
     if find_pic_line(written):
         return f"Correct that line, or {propose_subfolder(root)}"
     return f"Keep that file, and {propose_subfolder(root)}"

@@ -56,7 +56,8 @@ def write(root: Path, *, for_job: bool = False) -> Iterator[str]:
         elif (root / _PROGRAM).exists() and not (root / "pic" / "__init__.py").exists():
             yield from _write_requirements(root, source)
             yield from _report_requirements(root)
-            yield from _update_environment(root)
+            if environment_folder.is_needed(root):
+                yield from _update_environment(root)
         elif for_job:
             yield from _write_requirements(root, source)
 

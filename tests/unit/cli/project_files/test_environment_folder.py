@@ -1,0 +1,98 @@
+"""Tests when pic demands pip in a project's environment, and the cures that it names."""
+
+import sys
+from datetime import UTC, datetime
+
+import pytest
+import yaml
+
+from pic.cli.doctor import project, toolchain
+from pic.cli.project_files import environment_folder, requirements, scaffold
+from pic.core.origin import DISTRIBUTION
+from pic.targets.base.doctor_context import DoctorContext
+from tests.support.pulumi_machine import script
+from tests.support.wording import says
+
+OUTDATED = f"""\
+# To upgrade: install the new pic, delete this file and .venv, and run pic init again.
+{DISTRIBUTION} @ git+https://git.example/pic@{"0" * 40}
+absent-package==1.0
+"""
+
+
+def write_project(root, **options):
+    """Write a project whose environment lacks pip, as one that uv has made."""
+    content = {
+        "name": "pic",
+        "runtime": {"name": "python", "options": {"virtualenv": ".venv", **options}},
+    }
+    root.mkdir(exist_ok=True)
+    (root / "Pulumi.yaml").write_text(yaml.safe_dump(content))
+    (root / "__main__.py").touch()
+    (root / "requirements.txt").write_text(OUTDATED)
+    script(root / ".venv/bin/python", "echo pip")
+    return content
+
+
+def make_context(root):
+    return DoctorContext(root, None, (), {}, "here", datetime.now(UTC))
+
+
+@pytest.mark.parametrize(
+    ("options", "lock", "needs_pip"),
+    [
+        ({"toolchain": "uv"}, "", False),
+        ({"toolchain": "poetry"}, "", False),
+        ({}, "uv.lock", False),
+        ({}, "../uv.lock", False),
+        ({}, "", True),
+        ({"toolchain": "pip"}, "uv.lock", True),
+    ],
+    ids=["uv", "poetry", "lock", "lock above", "default", "pip beside a lock"],
+)
+def test_init_and_doctor_demand_pip_only_where_pulumi_runs_it(tmp_path, options, lock, needs_pip):
+    root = tmp_path / "hosts"
+    content = write_project(root, **options)
+    if lock:
+        (root / lock).touch()
+
+    findings = list(project.examine_plain_pulumi(make_context(root), content))
+
+    assert ("lacks pip" in environment_folder.describe_damage(root, {})) == needs_pip
+    assert [finding.level for finding in findings] == ["fail"] * needs_pip
+
+
+def test_a_new_project_needs_pip_even_below_a_project_of_uv(tmp_path):
+    (tmp_path / "uv.lock").touch()
+    script(tmp_path / "hosts/.venv/bin/python", "echo pip")
+
+    assert "lacks pip" in environment_folder.describe_damage(tmp_path / "hosts", {})
+
+
+def test_with_uv_init_makes_no_environment_and_names_the_command_of_uv(tmp_path):
+    write_project(tmp_path, toolchain="uv")
+    (tmp_path / ".venv").rename(tmp_path / "removed")
+
+    assert says(list(scaffold.write(tmp_path)), "uv add -r requirements.txt")
+    assert not (tmp_path / ".venv").exists()
+
+
+def test_with_uv_the_doctor_leaves_the_packages_to_the_lock(tmp_path, monkeypatch):
+    write_project(tmp_path, toolchain="uv")
+    monkeypatch.setattr(sys, "prefix", str(tmp_path / ".venv"))
+
+    *_, packages = toolchain.examine(make_context(tmp_path))
+
+    assert packages.level == "skipped"
+    assert says(packages.message, "uv.lock")
+
+
+def test_no_cure_deletes_the_environment_that_its_command_runs_in(tmp_path, monkeypatch):
+    write_project(tmp_path)
+    monkeypatch.setattr(sys, "prefix", str(tmp_path / ".venv"))
+
+    repair = environment_folder.describe_damage(tmp_path, {})
+    renewal = requirements.advise_renewal(tmp_path)
+
+    assert says([repair, renewal], "Remove .venv, and run pulumi install", "pic init")
+    assert ("pic init" in repair, ".venv" in renewal) == (False, False)
