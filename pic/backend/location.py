@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 from collections.abc import Mapping
 from functools import cache
@@ -13,6 +14,7 @@ from pic.settings import project_file
 # With PULUMI_CREDENTIAL_STORE, the file of the login has this key, and only the CLI can read it.
 _ENCRYPTED = "$pulumiSecureStore"
 _WHOAMI_SECONDS = 30
+_USER_INFO = re.compile(r"//[^/]*@")
 
 
 def find_backend_url(root: Path, environment: Mapping[str, str] = os.environ) -> str:
@@ -27,6 +29,11 @@ def find_backend_url(root: Path, environment: Mapping[str, str] = os.environ) ->
         or _read_login_backend(root, environment)
     )
     return stores.make_absolute_url(url, root)
+
+
+def format_url(url: str) -> str:
+    """Return the URL of a backend for a message. Its account and its query may have a secret."""
+    return _USER_INFO.sub("//…@", url).partition("?")[0]
 
 
 def has_encrypted_login(environment: Mapping[str, str]) -> bool:

@@ -94,13 +94,13 @@ class StackFile:
         content, lines = self._read_content()
         return _extract_settings(self.display_path, content, lines)
 
-    def has_settings(self) -> bool:
-        """Say whether the file has a `pic:*` setting. `pulumi stack init` writes one without.
+    def is_set_up(self) -> bool:
+        """Say whether the stack has a cluster or an id. Otherwise it is new, whatever else it has.
 
         Raises:
             SettingsError: The file exists, and its settings cannot be read.
         """
-        return self.path.exists() and bool(self.read_settings())
+        return self.path.exists() and not {"clusterId", "stackId"}.isdisjoint(self.read_settings())
 
     def refuse_lost_settings(self) -> None:
         """Refuse a file with a setting that Pulumi does not hand to the program.

@@ -1,7 +1,6 @@
 """Checks the state backend: does it answer, does the passphrase work, and who holds a lock?"""
 
 import json
-import re
 import shutil
 import tempfile
 from collections.abc import Iterator
@@ -11,7 +10,16 @@ from functools import partial
 from pathlib import Path
 from typing import assert_never
 
-from pic.backend import locks, obstacles, passphrase, run_records, state, stores, unreadable_locks
+from pic.backend import (
+    location,
+    locks,
+    obstacles,
+    passphrase,
+    run_records,
+    state,
+    stores,
+    unreadable_locks,
+)
 from pic.backend.command import CommandResult
 from pic.backend.locks import Judge, LockOwner
 from pic.cli.doctor.project import PROJECT_FILE, CheckedStack
@@ -33,7 +41,6 @@ from pic.targets.base.doctor_context import DoctorContext
 
 CHECKS = ("passphrase", "locks", "state")
 NO_STACK = 6  # the exit code of the Pulumi CLI if the backend has no such stack
-_USER_INFO = re.compile(r"//[^/@]*@")
 
 
 def examine(context: DoctorContext, stack: CheckedStack, *, has_project: bool) -> Iterator[Finding]:
@@ -84,8 +91,7 @@ def _check_backend(context: DoctorContext, stack: str | None) -> Iterator[Findin
         return
     stacks = as_list(json.loads(result.stdout), "stacks")
     names = {shorten_stack_name(as_str(as_map(entry, "stack").get("name"))) for entry in stacks}
-    # The URL of a PostgreSQL backend may contain a password.
-    url = _USER_INFO.sub("//…@", _read_backend_url(context))
+    url = location.format_url(_read_backend_url(context))
     if stack and shorten_stack_name(stack) not in names:
         advice = f"{wording.name_deployer()} creates the stack, or run pulumi stack init {stack}"
         if wording.get_renderer().is_scheduled:

@@ -105,7 +105,7 @@ def _ask_for_folder_or_url(root: Path, ask: Ask) -> str:
     return answer if "://" in answer else ask_until_valid(ask, URL_QUESTION, _find_url_problem)
 
 
-def record_url(root: Path, url: str, *, has_schedule: bool = False) -> Iterator[str]:
+def record_url(root: Path, url: str) -> Iterator[str]:
     """Write the URL into the project, make its folder if it has one, and yield lines to print.
 
     Raises:
@@ -124,11 +124,36 @@ def record_url(root: Path, url: str, *, has_schedule: bool = False) -> Iterator[
         problem = f"{error.filename}: {error.strerror}. Correct that, and repeat this command"
         raise SettingsError([f"{problem} with --backend {url}"]) from error
     yield f"recorded the state backend {url} in {project_file.NAME}"
-    if url == IN_FOLDER and has_schedule:
+
+
+def describe_place(
+    root: Path, environment: Mapping[str, str], *, has_schedule: bool
+) -> Iterator[str]:
+    """Say where the state goes, and why. Without a backend, `list_advice` says that instead."""
+    if not is_configured(root, environment):
+        return
+    url = location.find_backend_url(root, environment)
+    yield f"The state goes to {_name_place(url, project_file.read_backend(root), environment)}."
+    if url.startswith(stores.FILE) and has_schedule:
         yield "  Only commands on this machine use it. The job has its own state."
-    elif url == IN_FOLDER:
-        yield "  The state is in this folder, and has no secrets. Commit it with the project."
+    elif url.startswith(stores.FILE):
         yield f"  A team needs {_describe_shared_backend()}"
+
+
+def _name_place(url: str, recorded: str, environment: Mapping[str, str]) -> str:
+    if not url:
+        return "Pulumi Cloud, because PULUMI_ACCESS_TOKEN is set"
+    shown = location.format_url(url)
+    variable = environment.get("PULUMI_BACKEND_URL", "")
+    if recorded and variable not in ("", recorded):
+        return f"{shown}, because PULUMI_BACKEND_URL overrides {project_file.NAME}"
+    if recorded == IN_FOLDER:
+        return "the folder state, and has no secrets. Commit it with the project"
+    if recorded:
+        return f"{shown}, as {project_file.NAME} says"
+    if variable:
+        return f"{shown}, as PULUMI_BACKEND_URL says"
+    return f"{shown}, because Pulumi is logged in there"
 
 
 def list_advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) -> Iterator[str]:
@@ -149,9 +174,6 @@ def list_advice(root: Path, environment: Mapping[str, str], *, has_pipeline: boo
             f" or run {wording.format_stack_command('init')} --backend {IN_FOLDER} to"
             " keep the state in this folder"
         )
-    recorded = project_file.read_backend(root)
-    if recorded and environment.get("PULUMI_BACKEND_URL", "") not in ("", recorded):
-        yield f"PULUMI_BACKEND_URL is set, and overrides the state backend in {project_file.NAME}"
     if has_pipeline and location.find_backend_url(root, environment).startswith(stores.FILE):
         yield (
             "A pipeline cannot use a state in a folder, because each job would lose its changes."

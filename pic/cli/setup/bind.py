@@ -152,7 +152,7 @@ def bind_stack(  # noqa: PLR0913 - the last six are optional
     ]
     for notice in pulumi_keys.compare_keys(keys, settings, environment):
         advice += ["", f"Warning: {notice.message}."]
-    bound = [cluster_choice.describe_binding(stack, cluster.pinned)] if file.has_settings() else []
+    bound = [cluster_choice.describe_binding(stack, cluster.pinned)] if file.is_set_up() else []
     text = "\n".join([*bound, result.text, *advice, *([""] if offered else []), *offered])
     return replace(result, text=text, warning=target.format_operator_warning(settings))
 
@@ -251,8 +251,10 @@ def write_stack_file(  # noqa: PLR0913 - the last nine are optional
     crds = list(_find_missing_crds(transport)) if settings.capabilities.objects else []
     with_tunnels = _with_chosen_settings(settings, chosen)
     needed = () if found is None else tunnels.describe_open_choice(found, with_tunnels)
-    is_new = not file.has_settings()
+    is_new = not file.is_set_up()
     is_asked = is_asked and is_new
+    stored = file.read_settings() if file.path.exists() else {}
+    given = {**stored, **overrides}
     if is_asked and (crds or needed or review.is_open):
         of_target = review.problems or review.unchecked
         why = _describe_missing_target() if crds else needed or of_target
@@ -262,13 +264,11 @@ def write_stack_file(  # noqa: PLR0913 - the last nine are optional
             file, transport, with_tunnels, ask, is_asked=is_asked, has_job=has_job
         )
     )
+    # Flags that leave nothing to ask come from a script, even if it has a terminal.
+    is_interview = is_asked and bool(asked or stored)
     values: dict[str, object] = {**overrides, "clusterId": cluster_id}
     if not settings.stack_id:
-        values["stackId"] = secrets.token_hex(8)
-        # A script or an existing stack may rely on the default, which is less strict.
-        if is_asked and asked and settings.capabilities.hosts:
-            values.setdefault("foreignProtection", "hold")
-            values.update(auto_approve.choose(values, ask))
+        values.update(_choose_first_settings(given, settings, ask, is_interview=is_interview))
     values.update(chosen)
     settings = _with_chosen_settings(settings, chosen)
     # The namespace of a job is among the steps to which the user has yet to agree.
@@ -284,9 +284,9 @@ def write_stack_file(  # noqa: PLR0913 - the last nine are optional
         *_find_missing_permissions(transport, settings),
         *_check_register_namespace(transport, settings, has_job=has_job),
     ]
-    is_unasked = is_new and not (is_asked and asked)
+    is_unasked = is_new and not is_interview
     offers_api = not (needed or crds)
-    defaults = _explain_defaults(overrides, settings, offers_api=offers_api) if is_unasked else []
+    defaults = _explain_defaults(given, settings, offers_api=offers_api) if is_unasked else []
     # Last, so that an error of the cluster leaves no file behind.
     lines = [*created, *_write_settings(file, values), *defaults]
     # At a terminal pic has chosen the best place, and the role of a job reaches any namespace.
@@ -302,6 +302,18 @@ def write_stack_file(  # noqa: PLR0913 - the last nine are optional
         notes = ["", *review.notes] if review.notes else []
         return replace(refused, text="\n".join([*lines, *notes, "", _NOT_READY, refused.text]))
     return result
+
+
+def _choose_first_settings(
+    given: Mapping[str, object], settings: Settings, ask: Ask, *, is_interview: bool
+) -> dict[str, object]:
+    """Return the id for a stack that has none, and the stricter settings that a user is offered."""
+    values: dict[str, object] = {"stackId": secrets.token_hex(8)}
+    # A script or an existing stack may rely on the defaults, which are less strict.
+    if is_interview and settings.capabilities.hosts:
+        values["foreignProtection"] = given.get("foreignProtection", "hold")
+        values.update(auto_approve.choose(given, ask))
+    return values
 
 
 def _explain_defaults(

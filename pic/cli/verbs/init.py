@@ -81,7 +81,8 @@ def add(verbs: common.Verbs) -> None:
         "You can repeat the command. It keeps your files, and stores the settings of its flags,"
         " including --config, in stacks/Pulumi.NAME.yaml.\n\n"
         "In a script, pic asks nothing. For the settings that it proposes at a terminal, add"
-        " --config autoApprove=explicit and --config foreignProtection=hold.\n\n"
+        " --config targets=pangolin-api, --config autoApprove=explicit and --config"
+        " foreignProtection=hold.\n\n"
         "pic exits with code 5 if it cannot use the cluster or Pangolin. Code 0 does not mean that"
         " the stack is ready, because a script may add the API key, the operator's tunnel or a"
         " working Pi-hole later. pic then says what is left to do. To check a stack in a script,"
@@ -245,7 +246,7 @@ def _write_schedule(
     environment: Mapping[str, str],
     result: bind.BindResult,
 ) -> None:
-    if not file.has_settings():
+    if not file.is_set_up():
         return
     settings = stack_config.load(file.root, file.stack, (), environment).settings
     print()
@@ -272,7 +273,7 @@ def _write_schedule(
 
 
 def _warn_of_outdated_schedules(file: StackFile, environment: Mapping[str, str]) -> None:
-    if not file.has_settings():
+    if not file.is_set_up():
         return
     settings = stack_config.load(file.root, file.stack, (), environment).settings
     _print_paragraph(single_workflows.check_schedules(file.root, file.stack, settings, environment))
@@ -326,8 +327,10 @@ def _set_up_stack(
     _print_lines(scaffold.write(root, for_job=_has_job_with_requirements(options)))
     _print_lines([damage] if damage else [])
     if url:
-        _print_lines(backend.record_url(root, url, has_schedule=is_schedule))
-    if is_full_pipeline and file.has_settings():
+        _print_lines(backend.record_url(root, url))
+    has_schedule = is_schedule or wording.get_renderer().is_scheduled
+    _print_lines(backend.describe_place(root, environment, has_schedule=has_schedule))
+    if is_full_pipeline and file.is_set_up():
         _print_lines(pipeline_files.write(root, stack, options.ci))
     try:
         # The job of a schedule installs Pulumi itself.

@@ -102,3 +102,34 @@ def test_git_takes_only_the_checkpoint(tmp_path: Path) -> None:
     seen = subprocess.check_output(listing, cwd=tmp_path, text=True)
 
     assert seen.split() == [f"state/.pulumi/{name}" for name in kept]
+
+
+@pytest.mark.parametrize(
+    ("recorded", "variables", "facts"),
+    [
+        ("file://state", {}, ["the folder state", "pic help state"]),
+        ("s3://named", {}, ["s3://named", "Pulumi.yaml"]),
+        ("s3://named", {"PULUMI_BACKEND_URL": "gs://other"}, ["gs://other", "overrides"]),
+        ("", {"PULUMI_BACKEND_URL": "gs://other"}, ["gs://other", "PULUMI_BACKEND_URL"]),
+        ("", {}, ["azblob://login", "logged in"]),
+        ("", {"PULUMI_HOME": "none", "PULUMI_ACCESS_TOKEN": "token"}, ["Pulumi Cloud"]),
+    ],
+    ids=["folder", "project", "overridden", "variable", "login", "token"],
+)
+def test_the_place_of_the_state_is_named_with_its_cause(tmp_path, recorded, variables, facts):
+    (tmp_path / "credentials.json").write_text('{"current": "azblob://login"}')
+    (tmp_path / "Pulumi.yaml").write_text(f"name: pic\nbackend: {{url: '{recorded}'}}\n")
+    environment = {"PULUMI_HOME": str(tmp_path), **variables}
+
+    assert says(list(backend.describe_place(tmp_path, environment, has_schedule=False)), *facts)
+
+
+@pytest.mark.parametrize(
+    "url", ["postgres://ann:hunter@2@db/states", "postgres://db/states?password=hunter2"]
+)
+def test_the_place_of_the_state_shows_no_credential(tmp_path, url):
+    (line,) = backend.describe_place(tmp_path, {"PULUMI_BACKEND_URL": url}, has_schedule=False)
+
+    assert "db/states" in line
+    assert "hunter" not in line
+    assert "2" not in line

@@ -506,3 +506,82 @@ def test_a_script_learns_of_the_defaults_of_a_stack_that_pulumi_has_created(root
     write_pulumis_stack_file(root)
 
     assert "foreignProtection=hold" in run_pic(capsys, "init", **equipped(root / "home"))[1]
+
+
+@pytest.mark.parametrize(
+    "stored",
+    [
+        {"pangolinOrg": "home"},
+        {"foreignProtection": "warn"},
+        {"autoApprove": "none", "registerNamespace": "net"},
+        # This leaves no question but the one about approvals.
+        {"tenants": "many", "targets": ["pangolin"], "registerNamespace": "pic"},
+    ],
+    ids="-".join,
+)
+def test_a_stack_without_a_cluster_and_an_id_is_new_and_keeps_its_values(
+    root, monkeypatch, api, stored
+):
+    is_ready(api)
+    file = StackFile(root, "prod")
+    file.write_settings(stored)
+
+    code, questions = init_at_terminal(monkeypatch, Keyboard(), "--backend", "file://state")
+
+    proposed = {"autoApprove": "explicit", "foreignProtection": "hold", "registerNamespace": "pic"}
+    assert code == 0
+    assert (proposed | stored).items() <= file.read_settings().items()
+    assert ("pic:autoApprove" in questions) == ("autoApprove" not in stored)
+
+
+def test_a_stack_with_an_id_keeps_the_defaults_that_it_may_rely_on(root, monkeypatch, api):
+    is_ready(api)
+    file = StackFile(root, "prod")
+    file.write_settings({"stackId": "0a0a0a0a"})
+
+    init_at_terminal(monkeypatch, Keyboard())
+
+    assert {"autoApprove", "foreignProtection"}.isdisjoint(file.read_settings())
+
+
+@pytest.mark.parametrize(
+    ("stored", "is_hinted"),
+    [({"pangolinOrg": "home"}, True), ({"foreignProtection": "warn"}, False)],
+)
+def test_a_script_keeps_the_defaults_of_a_stack_with_a_setting_and_learns_of_them(
+    root, capsys, api, stored, is_hinted
+):
+    is_ready(api)
+    file = StackFile(root, "prod")
+    file.write_settings(stored)
+
+    _, out, _ = run_pic(capsys, "init", **equipped(root / "home"))
+
+    assert ("foreignProtection=hold" in out) == is_hinted
+    assert file.read_settings().keys() - stored.keys() <= {
+        *("clusterId", "stackId", "registerNamespace", "tunnelNamespace")
+    }
+
+
+def test_a_new_stack_that_would_expose_nothing_stays_unbound_and_gets_no_job(
+    root, monkeypatch, api, capsys
+):
+    is_ready(api)
+    api.set_answers(PANGOLIN, Answer({"resources": []}))
+    file = StackFile(root, "prod")
+    file.write_settings({"targets": ["pangolin"]})
+
+    code, _ = init_at_terminal(monkeypatch, Keyboard(), "--ci", "github", "--only", "schedule")
+
+    assert (code, file.read_settings()) == (5, {"targets": ["pangolin"]})
+    assert "bound" not in capsys.readouterr().out
+    assert not (root / ".github").exists()
+
+
+def test_each_init_says_where_the_state_goes(root, capsys, api):
+    is_ready(api)
+    machine = equipped(root / "home") | {"PULUMI_BACKEND_URL": f"file://{root}/elsewhere"}
+
+    outputs = [run_pic(capsys, "init", **machine)[1] for _ in range(2)]
+
+    assert [out.count(f"file://{root}/elsewhere") for out in outputs] == [1, 1]
