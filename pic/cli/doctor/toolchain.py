@@ -92,11 +92,12 @@ def _check_packages(file: Path) -> Iterator[Finding]:
     different = sorted(
         package for package, version in installed.items() if version not in (None, pins[package])
     )
+    toolchain = project_file.find_toolchain(file.parent)
     if SDK in different:
-        remedy = f"install {SDK}=={pins[SDK]} beside pic, with the tool that installed pic"
+        remedy = _advise_pin(f"{SDK}=={pins[SDK]}", file.parent, toolchain)
         yield make_warning(name, requirements.find_plugin_mismatch(written), remedy)
-    elif (toolchain := project_file.find_toolchain(file.parent)) != project_file.PIP:
-        yield make_skip(name, f"{toolchain}.lock pins the packages of this project")
+    elif toolchain != project_file.PIP:
+        yield _check_lock(name, file.parent, toolchain)
     elif (missing or different) and not requirements.is_project_python(file.parent):
         # pipx and uv tool choose the versions themselves, and pip does not reach them.
         yield make_pass(name, f"pic brings its own packages. {REQUIREMENTS} is for clones and CI")
@@ -113,6 +114,18 @@ def _check_packages(file: Path) -> Iterator[Finding]:
         yield make_warning(name, message, remedy)
     else:
         yield make_pass(name, f"{len(pins)} installed in their pinned versions")
+
+
+def _advise_pin(pin: str, root: Path, toolchain: str) -> str:
+    if toolchain == project_file.UV and requirements.is_project_python(root):
+        return f"uv add {pin}"  # Pulumi would undo any other install.
+    return f"install {pin} beside pic, with the tool that installed pic"
+
+
+def _check_lock(name: str, root: Path, toolchain: str) -> Finding:
+    if problem := requirements.find_lock_problem(root):
+        return make_warning(name, problem, requirements.UPDATE_LOCK)
+    return make_skip(name, f"Pulumi installs the packages with {toolchain}")
 
 
 def _read_installed_version(package: str) -> str | None:

@@ -23,6 +23,7 @@ from pic.core.version import installed_version
 from pic.settings import project_file
 
 FILE = "requirements.txt"
+UPDATE_LOCK = f"uv add -r {FILE}"
 _PIN = re.compile(r"^([A-Za-z0-9][A-Za-z0-9._-]*)==([^\s;]+)\s*\\?$", re.MULTILINE)
 _PIC_LINE = re.compile(
     rf"^[^#\n]*{DISTRIBUTION.replace('-', '[-_.]')}.*", re.MULTILINE | re.IGNORECASE
@@ -142,7 +143,7 @@ def advise_renewal(root: Path, job_flags: str = "") -> str:
         return f"To write {FILE}, run {init}"
     if _OWN_HEAD.match(written):
         if project_file.find_toolchain(root) == project_file.UV:
-            return f"To use this pic, delete {FILE}, and run {init} and then uv add -r {FILE}"
+            return f"To use this pic, delete {FILE}, and run {init} and then {UPDATE_LOCK}"
         outdated = FILE if is_project_python(root) else f"{FILE} and .venv"
         return f"To use this pic, delete {outdated}, and run {init} again"
     if find_pic_line(written):
@@ -169,6 +170,19 @@ def find_problem(written: str, source: PackageSource, commit: str) -> str:
     if (commit or source.line) not in written:
         return f"{FILE} names another installation of pic than this one"
     return find_plugin_mismatch(written)
+
+
+def find_lock_problem(root: Path) -> str:
+    """Say that uv's lock has another pic than the requirements, as after an upgrade; else empty."""
+    lock = root / f"{project_file.UV}.lock"
+    if project_file.find_toolchain(root) != project_file.UV or not lock.is_file():
+        return ""
+    line = find_pic_line(read_file(root))
+    commit = re.search(r"@([0-9a-f]{40})\b", line)
+    named = commit[1] if commit else find_wheel_path(line)
+    if named in lock.read_text(encoding="utf-8", errors="replace"):
+        return ""
+    return f"{lock.name} names another pic than {FILE}, and pulumi up runs that one"
 
 
 def find_plugin_mismatch(written: str) -> str:

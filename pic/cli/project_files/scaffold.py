@@ -119,6 +119,8 @@ def _report_requirements(root: Path) -> Iterator[str]:
     # If this pic is no package, a new file would be no better.
     if choose_source(for_job=False).line and (problem := _find_requirements_problem(root)):
         yield f"{problem}. {requirements.advise_renewal(root)}"
+    elif problem := requirements.find_lock_problem(root):
+        yield f"{problem}. Run {requirements.UPDATE_LOCK}"
 
 
 def _find_requirements_problem(root: Path) -> str:

@@ -13,6 +13,7 @@ from pic.targets.base.doctor_context import DoctorContext
 from tests.support.pulumi_machine import script
 from tests.support.wording import says
 
+WHEEL = "pangolin_ingress_controller-1-py3-none-any.whl"
 OUTDATED = f"""\
 # To upgrade: install the new pic, delete this file and .venv, and run pic init again.
 {DISTRIBUTION} @ git+https://git.example/pic@{"0" * 40}
@@ -84,7 +85,27 @@ def test_with_uv_the_doctor_leaves_the_packages_to_the_lock(tmp_path, monkeypatc
     *_, packages = toolchain.examine(make_context(tmp_path))
 
     assert packages.level == "skipped"
-    assert says(packages.message, "uv.lock")
+    assert says(packages.message, "uv")
+
+
+@pytest.mark.parametrize(
+    ("line", "locked", "is_outdated"),
+    [
+        (f"{DISTRIBUTION} @ git+https://git.example/pic@{'a' * 40}", f"pic#{'a' * 40}", False),
+        (f"{DISTRIBUTION} @ git+https://git.example/pic@{'b' * 40}", f"pic#{'a' * 40}", True),
+        (f"./vendor/pic-1/{WHEEL} --hash=sha256:0a", f"vendor/pic-1/{WHEEL}", False),
+        (f"./vendor/pic-2/{WHEEL} --hash=sha256:0a", f"vendor/pic-1/{WHEEL}", True),
+    ],
+    ids=["same commit", "new commit", "same wheel", "new wheel"],
+)
+def test_a_lock_that_still_has_the_old_pic_is_a_warning(tmp_path, line, locked, is_outdated):
+    write_project(tmp_path, toolchain="uv")
+    (tmp_path / "requirements.txt").write_text(line)
+    (tmp_path / "uv.lock").write_text(f'source = "{locked}"')
+
+    *_, packages = toolchain.examine(make_context(tmp_path))
+
+    assert (packages.remedy == "uv add -r requirements.txt") == is_outdated
 
 
 def test_no_cure_deletes_the_environment_that_its_command_runs_in(tmp_path, monkeypatch):

@@ -231,3 +231,19 @@ def test_a_boolean_from_a_flag_is_written_as_a_boolean(init, tmp_path):
     init("--config", "readSecrets=true")
 
     assert "pic:readSecrets: true\n" in StackFile(tmp_path, "prod").path.read_text()
+
+
+@pytest.mark.usefixtures("api")
+def test_a_new_stack_that_has_only_its_target_gets_the_address_too(pangolin, tmp_path):
+    file = StackFile(tmp_path, "prod")
+    file.write_settings({"targets": ["pangolin-api"]})
+    environment = {**ENVIRONMENT, "PANGOLIN_API_KEY": pangolin.key, "PANGOLIN_ORG": ORG}
+
+    def answer(question):
+        return pangolin.url if "URL" in question else ""
+
+    result = bind.bind_stack(tmp_path, "prod", {}, environment, answer, is_asked=True)
+
+    settings = file.read_settings()
+    assert result.is_ready
+    assert (settings["pangolinUrl"], settings["pangolinOrg"]) == (pangolin.url, ORG)
