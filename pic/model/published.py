@@ -10,6 +10,7 @@ Pangolin's list of all resources leaves out paths and much of the protection. Fo
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field
 from enum import IntEnum
+from functools import cached_property
 
 from pic.model.access_control.access import NO_ACCESS, NO_HEADERS, Access, AccessRule, HeaderNames
 from pic.model.access_control.policy import AccessPolicy, Part
@@ -69,19 +70,14 @@ class Role:
 
 @dataclass(frozen=True, slots=True)
 class User:
-    """A user of the organisation."""
+    """An account in the organisation. Each identity provider has its own, even for one address."""
 
     id: str
     email: str
     username: str = ""
 
-    @property
-    def name(self) -> str:
-        """The name by which plans and the register know the user."""
-        return self.email.lower() or self.username
 
-
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Members:
     """The roles and users that can be named to pass a login.
 
@@ -93,6 +89,43 @@ class Members:
     users: tuple[User, ...] = ()
     unread: Mapping[str, str] = field(default_factory=dict)
 
+    @cached_property
+    def user_names(self) -> Mapping[str, str]:
+        """The name by which plans and the register know each user, by id.
+
+        It is the first of address, username and `#ID` that fits no other account.
+        """
+        return {
+            user.id: next(
+                name
+                for name in (user.email.lower(), user.username, BY_ID + user.id)
+                if self.find_user_ids(name) == (user.id,)
+            )
+            for user in self.users
+        }
+
+    def find_user_ids(self, name: str) -> tuple[str, ...]:
+        """Return the ids of all accounts that a written name fits."""
+        return self._ids_by_name.get(fold_user_name(name), ())
+
+    @cached_property
+    def _ids_by_name(self) -> Mapping[str, tuple[str, ...]]:
+        by_address: dict[str, tuple[str, ...]] = {}
+        by_username: dict[str, tuple[str, ...]] = {}
+        for user in dict.fromkeys(self.users):
+            for index, name in ((by_address, user.email), (by_username, user.username)):
+                if name:
+                    index[name.lower()] = (*index.get(name.lower(), ()), user.id)
+        # A name is a username only if no account has it as its address.
+        return by_username | by_address | {BY_ID + user.id: (user.id,) for user in self.users}
+
+    def list_namesakes(self, name: str, part: Part) -> list[str]:
+        """Return the present name of each role or user that a written name fits."""
+        if part is Part.ROLES:
+            roles = (role for role in self.roles if not role.admin)
+            return [role.name for role in roles if name in (role.name, f"{BY_ID}{role.id}")]
+        return [self.user_names[user_id] for user_id in self.find_user_ids(name)]
+
     def drop_departed_users(self, names: tuple[str, ...]) -> tuple[str, ...]:
         """Return a list without the users who are known to be outside the organisation.
 
@@ -100,8 +133,12 @@ class Members:
         """
         if not names or Part.USERS in self.unread:
             return names
-        present = {name for user in self.users for name in (user.name, BY_ID + user.id)}
-        return tuple(name for name in names if name in present)
+        return tuple(name for name in names if self.find_user_ids(name))
+
+
+def fold_user_name(name: str) -> str:
+    """Return an address or a username in lower case, in which pic compares them."""
+    return name if name.startswith(BY_ID) else name.lower()
 
 
 @dataclass(frozen=True, slots=True)

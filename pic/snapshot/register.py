@@ -357,7 +357,8 @@ def _parse_former_names(value: Raw, deployed: access.Access) -> tuple[FormerName
     if "formerMembers" in value and "formerNames" not in value:
         lists = access.from_json(parse_map(value, "formerMembers"))
         return tuple(former_names.infer_from_lists(deployed, lists))
-    return tuple(map(former_names.from_json, parse_list(value, "formerNames")))
+    stored = former_names.from_json(parse_list(value, "formerNames"))
+    return former_names.select_deployed(stored, deployed)
 
 
 def _parse_proxy_entry(value: Raw) -> ProxyEntry | None:

@@ -63,6 +63,29 @@ class EditedHost:
         self.apply(**annotations)
         return self.lab.up()
 
+    def run_job(self, *flags):
+        """Deploy as a schedule does."""
+        return self.lab.up("--check-protection", *flags)
+
+    def rename(self, name):
+        """Let the source ask for another host whenever it is applied."""
+        if self.way in ("gateway", "backends"):
+            self.spec = {"hostnames": [name]}
+        else:
+            [rule] = self.site.cluster.objects["Ingress", "red", "a"]["spec"]["rules"]
+            self.spec = {"rules": [rule | {"host": name}]}
+
+    def add_account(self, username, address=None):
+        """Add an account, and return its id. Only an identity provider's has another address."""
+        user = self.server.store.user("home", username)
+        if address is not None:
+            self.server.store.users[user] |= {"email": address or None, "type": "oidc"}
+        return user
+
+    def lets_in(self, name=HOST, path="/", **visitor):
+        routes = (route for route in self.server.routes if route.host == name)
+        return any(route.reach(path, Visitor(**visitor)) == "open" for route in routes)
+
     def apply_sibling(self, namespace="red", class_name="pangolin", **annotations):
         """Apply a second Ingress of the host, with the path /admin."""
         body = objects.ingress("a2", _spell_keys(annotations), 80, class_name)

@@ -53,6 +53,12 @@ def restore_ingress(world, name, options):
     world.serve("Ingress", ingresses)
 
 
+def without_retired_names(values):
+    """Return the values that must survive. A retired name admits nobody, so pic drops it."""
+    retired = ("retired-role", "formerNames")
+    return {(path, value) for path, value in values if (get_label(path[0]), path[1]) != retired}
+
+
 def test_the_register_opens_whole_with_each_field_that_came_with_0_8(world):
     buckets = world.recorded["objects"]["ConfigMap"]
     stored = register_values(buckets)
@@ -61,7 +67,7 @@ def test_the_register_opens_whole_with_each_field_that_came_with_0_8(world):
         return {get_label(path[0]) for path, _ in stored if key in path}
 
     (register,) = read_registers(buckets).values()
-    assert stored <= register_values(config_maps_of(register))
+    assert without_retired_names(stored) <= register_values(config_maps_of(register))
     assert list_hosts_with("userIds") == {"user", "new-address"}
     assert list_hosts_with("formerNames") == {"new-address", "former-role", "retired-role"}
     assert [get_label(path[0]) for path, value in stored if "retired" in path and value] == [
@@ -89,6 +95,15 @@ def test_a_former_name_keeps_its_member_in(world, diff, word):
     assert list_updated(diff()) == []
     erase_note(world, word, "formerNames", "formerMembers")
     assert list_updated(diff()) == [word]
+
+
+def test_a_retired_name_admits_nobody(world, diff):
+    restore_ingress(world, "retired-role", {"sso-roles": "Devs, Ops"})
+
+    (update,) = diff()["updated"]
+
+    assert get_label(update["host"]) == "retired-role"
+    assert [change["new"] for change in update["fields"]] == [["Devs"]]
 
 
 def test_a_user_is_followed_to_a_new_address_by_the_stored_id(world, diff):
@@ -134,5 +149,6 @@ def test_a_run_keeps_the_register_and_the_output_held(world, monkeypatch, tmp_pa
 
     assert code == 8, err
     register = [bucket["object"] for bucket in engine.declared.register]
-    assert register_values(world.recorded["objects"]["ConfigMap"]) <= register_values(register)
+    stored = register_values(world.recorded["objects"]["ConfigMap"])
+    assert without_retired_names(stored) <= register_values(register)
     assert engine.declared.outputs["held"] == state.outputs["held"]

@@ -133,16 +133,21 @@ def test_a_former_source_can_block_its_host(world, diff):
 @for_each("unfinished")
 @pytest.mark.parametrize(
     ("word", "key"),
-    [("fewer-rules", "dropped"), ("first-list", "whileOpen"), ("beside-unread", "bypassed")],
+    [("fewer-rules", "dropped"), ("beside-unread", "bypassed")],
 )
 def test_a_failed_request_costs_no_approval(world, diff, word, key):
-    # The allow list is withdrawn, after Pangolin has refused it.
-    replace_annotations(world, "first-list", {})
     flags = ("--config", "autoApprove=none")
 
     assert word not in index_digests(diff(*flags))
     erase_note(world, word, key)
     assert word in index_digests(diff(*flags))
+
+
+@for_each("unfinished")
+def test_an_allow_list_that_pangolin_has_refused_can_be_withdrawn(world, diff):
+    replace_annotations(world, "first-list", {})
+
+    assert "first-list" not in index_digests(diff("--config", "autoApprove=none"))
 
 
 @pytest.mark.slow

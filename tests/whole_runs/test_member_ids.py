@@ -167,28 +167,27 @@ def test_a_lost_name_disturbs_no_state_of_a_host(host, enter_state, happen, stay
 @pytest.mark.parametrize(
     ("way", "extra"), [("own", {"visibility": "private"}), ("gateway", {}), ("controller", {})]
 )
-def test_each_name_that_a_user_has_had_needs_no_approval(host, way, extra):
+def test_an_old_name_counts_until_a_list_with_the_new_one_is_deployed(host, way, extra):
     host.way, host.extra = way, extra
     host.deploy(sso_users=OLD)
     change_address(host)
     host.lab.up()
     change_address(host, address="annie@example.com")
 
-    for name in (OLD, "annie@example.com", NEW, OLD):
+    for name in (OLD, "annie@example.com"):
         assert (host.deploy(sso_users=name).code, host.admitted) == (0, {"ann"})
+    assert (host.deploy(sso_users=OLD).code, host.admitted) == (0, set())
 
 
 @slow
-def test_a_removed_user_returns_under_the_old_name_only_with_an_approval(host):
+def test_a_removed_user_does_not_return_under_the_old_name(host):
     host.deploy(sso_users=BOTH)
     change_address(host)
     host.deploy(sso_users=OTHER)
 
-    held = host.deploy(sso_users=BOTH)
+    run = host.deploy(sso_users=BOTH)
 
-    assert host.admitted == {"bob"}
-    host.lab.up(acknowledge=digest(held, HOST))
-    assert host.admitted == {"ann", "bob"}
+    assert (run.report["held"], host.admitted) == ([], {"bob"})
 
 
 @slow
@@ -283,15 +282,15 @@ def test_a_renamed_host_keeps_a_user_with_a_new_address(host):
 
 @slow
 @pytest.mark.parametrize("way", ["own", "gateway"])
-def test_a_returning_host_keeps_a_user_with_a_new_address(host, way):
+def test_the_former_names_of_a_removed_host_admit_nobody(host, way):
     host.way = way
-    host.deploy(sso_users=OLD)
+    host.deploy(sso_users=BOTH)
     host.lab.delete("a")
     host.lab.up()
     change_address(host)
 
     for _ in range(2):
-        assert (host.deploy(sso_users=OLD).code, host.admitted) == (0, {"ann"})
+        assert (host.deploy(sso_users=BOTH).code, "ann" in host.admitted) == (0, False)
 
 
 def make_rules_for(host, name):

@@ -1,6 +1,6 @@
 """Defines the register's note that a deployed role or user has got another name. No I/O."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -19,15 +19,12 @@ class FormerName:
             these are all of them, and a list has to have them all.
         new: The member's present name.
         id: The member's id; empty if unknown.
-        is_retired: Whether the host's sources have stopped using the old name. From then on, it
-            stands for this member only while nobody else has it.
     """
 
     part: Part
     old: tuple[str, ...]
     new: str
     id: str = ""
-    is_retired: bool = False
 
     def select_spellings(self, names: Collection[str]) -> set[str]:
         """Return the items by which a list writes the old name; empty if it does not."""
@@ -37,16 +34,19 @@ class FormerName:
         return set(found) if set(found.values()) == set(self.old) else set()
 
 
+def select_deployed(former_names: Iterable[FormerName], deployed: Access) -> tuple[FormerName, ...]:
+    """Return the former names whose members are on the deployed lists. No other one counts."""
+    return tuple(
+        former for former in former_names if former.new in (getattr(deployed, former.part) or ())
+    )
+
+
 def build_former_lists(deployed: Access, former_names: Sequence[FormerName]) -> Access:
     """Return each deployed list that has a renamed member, with the old names that are in use."""
     lists: dict[str, Any] = {}
     for part in MEMBERS:
         names = set(getattr(deployed, part) or ())
-        in_use = [
-            former
-            for former in former_names
-            if former.part is part and former.new in names and not former.is_retired
-        ]
+        in_use = [former for former in former_names if former.part is part and former.new in names]
         if in_use:
             names -= {former.new for former in in_use}
             lists[part.value] = tuple(sorted(names.union(*(former.old for former in in_use))))
@@ -70,17 +70,19 @@ def as_json(former: FormerName) -> dict[str, object]:
         "old": list(former.old),
         "new": former.new,
         "id": former.id,
-        "retired": former.is_retired,
+        "retired": False,
     }
 
 
-def from_json(value: object) -> FormerName:
-    """Parse a stored former name, or raise a `ValueError`."""
-    stored = as_map(value, "formerNames")
-    return FormerName(
-        part=Part(as_str(stored.get("part"))),
-        old=tuple(map(as_str, as_list(stored.get("old"), "old"))),
-        new=as_str(stored.get("new")),
-        id=as_str(stored.get("id")),
-        is_retired=stored.get("retired") is True,
-    )
+def from_json(values: Iterable[object]) -> Iterator[FormerName]:
+    """Parse stored former names, or raise a `ValueError`. Those that 0.8.0 has retired are void."""
+    for value in values:
+        stored = as_map(value, "formerNames")
+        former = FormerName(
+            part=Part(as_str(stored.get("part"))),
+            old=tuple(map(as_str, as_list(stored.get("old"), "old"))),
+            new=as_str(stored.get("new")),
+            id=as_str(stored.get("id")),
+        )
+        if stored.get("retired") is not True:
+            yield former

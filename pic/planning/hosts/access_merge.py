@@ -22,6 +22,7 @@ from pic.model.access_control.widening import list_common_members
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.host_kinds import HostKind
 from pic.model.pass_through import OPTIONS, Option, OptionValues, Value
+from pic.model.published import fold_user_name
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
@@ -142,6 +143,8 @@ def list_requested_values(claims: Sequence[Claim], part: str) -> list[Any]:
     values = [getattr(claim.options.access, part) for claim in setters]
     if not values:
         return values
+    if part == "users" and len(values) > 1:
+        values = [tuple(sorted(set(map(fold_user_name, names)))) for names in values]
     # Namespaces may share a host through a Gateway. If one asks for a login and does not set this
     # part, the others must not use the part to let in more visitors.
     login_namespaces = {

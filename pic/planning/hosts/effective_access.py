@@ -82,10 +82,14 @@ def compute_approved_policy(
         objects: The host's live resources. If it has several, pic keeps the first.
         is_confirmed: Whether the last write of the host is known to be complete.
     """
+    if entry.displaced_rules is not None:
+        rules = entry.displaced_rules
+        if not objects:
+            # Of the dashboard's list, only the denials return with a deleted resource.
+            rules = with_denials(rules, entry.access.rules or ())
+        entry = replace(entry, access=replace(entry.access, rules=rules))
     if not objects:
         return _with_possible_rules(entry.policy, entry.unmanaged.rules)
-    if entry.displaced_rules is not None:
-        entry = replace(entry, access=replace(entry.access, rules=entry.displaced_rules))
     in_force = compute_live_policy(objects[0])
     set_by_pic = _with_possible_rules(entry.declared, in_force.rules)
     # During a hold, pic may have set a block or a login in place of a protection that it cannot

@@ -29,7 +29,7 @@ def resolve_members(
     """Return the members to deploy. A host that has to wait for its unknown names keeps them."""
     history = _find_history(claimed, rules, inventory) if access.roles or access.users else None
     if history is None:
-        return ResolvedMembers(access)
+        return ResolvedMembers(rules.normalise_users(access))
     return rules.resolve_members(access, history, claimed.host)
 
 
@@ -54,17 +54,14 @@ def make_role_slips(claimed: ClaimedHost, rules: HostRules, inventory: Inventory
 
 
 def with_former_names(merged: MergedHost, rules: HostRules, inventory: Inventory) -> MergedHost:
-    """Note the former names of a host's members on its resource, and which of them are in use."""
+    """Note on a host's resource the former names by which its sources still ask for members."""
     claimed = merged.claimed
     history = _find_history(claimed, rules, inventory) if merged.resource else None
     if merged.resource is None or history is None or not history.former_names:
         return merged
-    asked = rules.normalise_users(merge_claimed_access(claimed, rules, inventory))
+    asked = merge_claimed_access(claimed, rules, inventory)
     followed = rules.resolve_members(asked, history, claimed.host).followed
-    former_names = tuple(
-        replace(former, is_retired=former not in followed) for former in history.former_names
-    )
-    return replace(merged, resource=replace(merged.resource, former_names=former_names))
+    return replace(merged, resource=replace(merged.resource, former_names=tuple(sorted(followed))))
 
 
 def merge_claimed_access(claimed: ClaimedHost, rules: HostRules, inventory: Inventory) -> Access:
@@ -80,7 +77,7 @@ def merge_access(claims: Sequence[Claim], history: MemberHistory) -> Access:
         lists = [getattr(claim.options.access, former.part) or () for claim in claims]
         outdated = (former.select_spellings(names) for names in lists if former.new not in names)
         old = next(filter(None, outdated), None)
-        if old and len(old) == 1 and not former.is_retired:
+        if old and len(old) == 1:
             claims = [_with_old_name(claim, former, old) for claim in claims]
     return access_merge.merge_access(claims)
 

@@ -294,9 +294,7 @@ class Narrower:
         history = member_lists.make_history(host.entry)
         merged = member_lists.merge_access(claims, history)
         access = access_merge.without_unshared_credentials(merged)
-        resolved = self._rules.resolve_members(
-            self._rules.normalise_users(access), history, host.entry.host
-        )
+        resolved = self._rules.resolve_members(access, history, host.entry.host)
         return self._rules.without_unknown_parts(resolved.access)
 
     def _list_own_parts(self, policy: AccessPolicy, host: _Host) -> set[Part]:

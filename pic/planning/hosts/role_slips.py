@@ -91,7 +91,7 @@ class RoleSlips:
             return set()
         names = set[str]()
         for former in self._entry.former_names:
-            if former.part is Part.ROLES and former.new in (self._entry.access.roles or ()):
+            if former.part is Part.ROLES:
                 names.update(former.old)
         return names.difference(role.name for role in self._roles)
 

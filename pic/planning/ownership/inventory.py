@@ -2,7 +2,6 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import replace
 from functools import cached_property
 from operator import attrgetter
 
@@ -120,21 +119,20 @@ class Inventory:
         return entry if entry and entry.namespace == namespace and not entry.gone else None
 
     def collect_former_names(self, source: Ingress) -> tuple[FormerName, ...]:
-        """Return the former names of the members of all hosts that a source has or has had."""
+        """Return the former names of the members of the hosts that a source has."""
         found = {}
         for entry in self._entries_with_former_names:
             is_of_source = (entry.namespace, entry.source) == (source.home, source.owner.entry)
             if not is_of_source or source.namespace not in entry.owners:
                 continue
             for former in entry.former_names:
-                # A removed host, or one behind a Gateway, does not show that this source uses it.
-                is_retired = former.is_retired or bool(entry.tenants or entry.gone)
-                found[former.part, former.old, former.new] = replace(former, is_retired=is_retired)
+                found[former.part, former.old, former.new] = former
         return tuple(sorted(found.values()))
 
     @cached_property
     def _entries_with_former_names(self) -> list[HostEntry]:
-        return [entry for entry in self._memory.register.hosts.values() if entry.former_names]
+        entries = self._memory.register.hosts.values()
+        return [entry for entry in entries if entry.former_names and not entry.gone]
 
     def is_confirmed(self, host: str) -> bool:
         """Say whether pic's last write of a host to Pangolin is known to be complete."""

@@ -1,16 +1,17 @@
 """Keeps the names of the register's roles and users in step with their ids. No I/O.
 
 Planning compares names. So a run first gives each deployed member the name that its id has in the
-organisation now. The live list of a host has no say in that, since anyone may have edited it.
+organisation now. Anyone may have edited the live list of a host, so that list has a say only where
+an earlier release has stored no id for an address that several accounts have.
 """
 
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from pic.model.access_control.former_names import FormerName
+from pic.model.access_control.former_names import FormerName, select_deployed
 from pic.model.access_control.policy import MEMBERS, Part
-from pic.model.published import Published
+from pic.model.published import Members, Published
 from pic.model.register import HostEntry, Register
 
 
@@ -19,11 +20,13 @@ class MemberIndex:
 
     def __init__(self, published: Published | None = None) -> None:
         self._names: dict[Part, dict[str, str]] = {}
+        self._published = published
         members = published.members if published else None
+        self._members = members or Members()
         if members and Part.ROLES not in members.unread:
             self._names[Part.ROLES] = {str(role.id): role.name for role in members.roles}
         if members and Part.USERS not in members.unread:
-            self._names[Part.USERS] = {user.id: user.name for user in members.users}
+            self._names[Part.USERS] = dict(members.user_names)
         self._ids = {part: _index_unique_names(self._names.get(part, {})) for part in MEMBERS}
 
     def follow_renames(self, register: Register) -> Register:
@@ -38,13 +41,16 @@ class MemberIndex:
         return replace(register, hosts=hosts)
 
     def with_ids(self, entry: HostEntry, old: HostEntry | None) -> HostEntry:
-        """Return an entry with its members' ids. `old` has those that a name does not tell."""
+        """Return an entry with the ids and the former names of its members.
+
+        `old` has the ids that a name does not tell.
+        """
         for part in MEMBERS:
             if names := getattr(entry.access, part):
                 stored = old.index_member_ids(part) if old else {}
                 ids = {name: self._ids[part].get(name) or stored.get(name, "") for name in names}
                 entry = entry.with_members(part, ids)
-        return entry
+        return replace(entry, former_names=select_deployed(entry.former_names, entry.access))
 
     def _follow_list(self, entry: HostEntry, part: Part) -> HostEntry:
         """Return an entry with the present names in one list, and with notes of the former ones."""
@@ -54,13 +60,13 @@ class MemberIndex:
             for former in self._update_former_names(entry, part)
         }
         stored_access = entry.stored_access
-        for name, stored_id in entry.index_member_ids(part).items():
+        for name, stored_id in self._list_deployed_ids(entry, part):
             id_of_name = self._ids[part].get(name, "")
             member_id = stored_id or id_of_name
             # A member who has gone keeps the name, so an account that is made again takes over.
             present = self._names[part].get(member_id, name)
             ids[present] = member_id
-            if present != name:
+            if present != name and not self._fits_only(name, part, present):
                 former_names[part, (name,), present] = FormerName(part, (name,), present, member_id)
             if not id_of_name or id_of_name != member_id:
                 stored_access = stored_access or entry.access
@@ -69,6 +75,27 @@ class MemberIndex:
         return replace(
             entry, former_names=tuple(sorted(former_names.values())), stored_access=stored_access
         )
+
+    def _list_deployed_ids(self, entry: HostEntry, part: Part) -> Iterator[tuple[str, str]]:
+        """Yield each stored name with its id, which is empty if nothing tells it."""
+        for name, stored_id in entry.index_member_ids(part).items():
+            fitting = self._members.find_user_ids(name) if part is Part.USERS else ()
+            live_ids: list[str] = []
+            if not stored_id and len(fitting) > 1:
+                live_ids = sorted(self._find_live_user_ids(entry.host).intersection(fitting))
+            for member_id in live_ids or [stored_id]:
+                yield name, member_id
+
+    def _find_live_user_ids(self, host: str) -> set[str]:
+        if self._published is None:
+            return set()
+        rows = (row for row in self._published.resources if row.host == host and row.is_of_pic)
+        details = (self._published.get_detail(row.id) for row in rows)
+        return {user_id for detail in details if detail for user_id in detail.user_ids}
+
+    def _fits_only(self, name: str, part: Part, present: str) -> bool:
+        """Say whether a name still stands for just the member who is now called `present`."""
+        return name == present or self._members.list_namesakes(name, part) == [present]
 
     def _update_former_names(self, entry: HostEntry, part: Part) -> Iterator[FormerName]:
         """Yield an entry's former names, unless the member has gone or has that name again."""
@@ -79,7 +106,7 @@ class MemberIndex:
             member_id = former.id or entry.index_member_ids(part).get(former.new)
             member_id = member_id or self._ids[part].get(former.new, "")
             present = self._names[part].get(member_id)
-            if present and present not in former.old:
+            if present and not any(self._fits_only(old, part, present) for old in former.old):
                 yield replace(former, new=present, id=member_id)
 
 

@@ -286,7 +286,7 @@ class RegisterBuilder:
         moved_from = self.moved_from.get(host, "")
         former_names = resource.former_names
         # A hold may keep a list that no source has at the moment.
-        if registered and (resource.kept or host in self.held):
+        if registered and not registered.gone and (resource.kept or host in self.held):
             former_names = registered.former_names
         set_by_others = resource.unmanaged
         # `keeps_hashes` is true only with the Integration API. There, a disabled host is noted

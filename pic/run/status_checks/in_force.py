@@ -24,7 +24,6 @@ from pic.model.knowledge import Basis
 from pic.model.notices import Reason, Stop
 from pic.model.plan import LiveResource
 from pic.model.problems import HostProblem, make_not_in_force, make_unverified
-from pic.model.published import BY_ID
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 
 _MOST_NAMED = 3
@@ -72,7 +71,7 @@ def find_gaps(expected: ExpectedAccess, live: LiveResource) -> Iterator[HostProb
         # Unlike a host, a port has this gap even while it is disabled.
         yield make_not_in_force("it is still open, although its Service asks to close it")
         return
-    actual = live.policy
+    actual = select_comparable_policy(live)
     if expected.reduced and lacks_only_ways_in(expected, actual):
         expected = replace(expected, policy=expected.reduced, obstacles=())
     if why := _describe_unread_access(expected, live):
@@ -86,6 +85,13 @@ def find_gaps(expected: ExpectedAccess, live: LiveResource) -> Iterator[HostProb
     elif expected.requires_login and not (actual.has_login or actual.certificate):
         advice = f"Add {PREFIX}sso or {PREFIX}password-secret-ref"
         yield make_not_in_force(f"it has no login, in spite of {REQUIRE_LOGIN}", advice)
+
+
+def select_comparable_policy(live: LiveResource) -> AccessPolicy:
+    """Return a host's policy, without its users if pic has only their ids."""
+    if live.get_knowledge(Part.USERS).basis is Basis.UNKNOWN:
+        return replace(live.policy, users=())
+    return live.policy
 
 
 def lacks_only_ways_in(expected: ExpectedAccess, actual: AccessPolicy) -> bool:
@@ -167,9 +173,6 @@ def name_missing_protection(asked: AccessPolicy, actual: AccessPolicy) -> str:
 def _list_extra_ways_in(expected: ExpectedAccess, actual: AccessPolicy) -> list[str]:
     """Return the login methods, members and rules by which unexpected visitors get in."""
     asked = expected.policy
-    # A user without a name has left the organisation, and Pangolin refuses that user.
-    users = tuple(user for user in actual.users if not user.startswith(BY_ID))
-    actual = replace(actual, users=users)
     parts = set(LOGINS) if asked.has_login else set()
     if expected.needs_login or asked.rules:
         parts.add(Part.RULES)

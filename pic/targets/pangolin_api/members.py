@@ -12,7 +12,7 @@ from pic.model.access_control.former_names import FormerName
 from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.notices import Problem, Reason
 from pic.model.pass_through import SSO_PROVIDER
-from pic.model.published import BY_ID, Detail, Members, Published
+from pic.model.published import BY_ID, Detail, Members, Published, fold_user_name
 from pic.planning.hosts.rules import MemberHistory, ResolvedMembers
 from pic.planning.sources.access_values import ADMIN
 from pic.targets.pangolin_api.client.responses import format_action_label
@@ -44,8 +44,9 @@ def resolve_members(
 ) -> ResolvedMembers:
     """Return the access to deploy, and warnings of the former and the unknown names in its lists.
 
-    A former name stands for the member who had it, and any other unknown name is left out. If pic
-    could not list the members, `find_access_problem` reports that.
+    A former name stands for the member who had it, and any other unknown name is left out. The
+    result has each member's present name. If pic could not list the members, `find_access_problem`
+    reports that.
     """
     problems = []
     followed: list[FormerName] = []
@@ -58,7 +59,7 @@ def resolve_members(
             members = None
         if renamed := list(_select_former_names(names, part, history, members)):
             followed += renamed
-            message = _describe_renames(names, part, renamed)
+            message = _describe_renames(names, part, renamed, members)
             problems.append(Problem(Reason.INVALID_ANNOTATION, message, host))
             others = set(names).difference(*(former.select_spellings(names) for former in renamed))
             names = tuple(sorted(others.union(former.new for former in renamed)))
@@ -67,6 +68,8 @@ def resolve_members(
             if warning:
                 problems.append(Problem(Reason.INVALID_ANNOTATION, warning, host))
         access = _with_list(access, part, names)
+    # Only now, since a username must not turn into an address that is a former name of another.
+    access = normalise_user_names(access, published)
     return ResolvedMembers(access, tuple(problems), tuple(followed))
 
 
@@ -78,7 +81,7 @@ def _drop_unknown_names(
     if not unknown:
         return names, ""
     # A deployed member stays if a second one has got the same name.
-    fitting = {found for name in unknown for found in _list_namesakes(name, part, members)}
+    fitting = {found for name in unknown for found in members.list_namesakes(name, part)}
     staying = fitting.intersection(getattr(history.deployed, part) or ())
     outcome = f"pic applies the list without {_format_names(unknown)}"
     if staying:
@@ -90,7 +93,7 @@ def _drop_unknown_names(
 def _select_former_names(
     names: Sequence[str], part: Part, history: MemberHistory, members: Members | None
 ) -> Iterator[FormerName]:
-    """Yield the former names by which a list asks for members.
+    """Return the former names by which a list asks for members.
 
     Whoever has got such a name since inherits nothing, until the list has had the new name.
     `members` is None if pic has not listed them.
@@ -100,26 +103,34 @@ def _select_former_names(
         for former in history.former_names
         if former.part is part and former.select_spellings(names)
     ]
-    for former in written:
-        is_free = members is not None and not any(
-            _list_namesakes(name, part, members) for name in former.old
-        )
-        if former.is_retired:
-            # Several members may have had one name in turn.
-            is_shared = sum(other.old == former.old for other in written) > 1
-            if is_free and not is_shared:
-                yield former
-        elif is_free or former.new not in names:
-            yield former
+    # Where one member has moved on to the old name of another, that name still means the other.
+    vacated = {
+        name
+        for former in written
+        if members and not any(members.list_namesakes(old, part) for old in former.old)
+        for other in written
+        if former.new in other.old
+        for name in other.select_spellings(names)
+    }
+    listed = set(names) - vacated
+    if members:
+        fitting = (members.list_namesakes(name, part) for name in listed)
+        listed = {found[0] for found in fitting if len(found) == 1}
+    return (former for former in written if former.new not in listed)
 
 
-def _describe_renames(names: Sequence[str], part: Part, renamed: Sequence[FormerName]) -> str:
+def _describe_renames(
+    names: Sequence[str], part: Part, renamed: Sequence[FormerName], members: Members | None
+) -> str:
     old = dict.fromkeys(
         name for former in renamed for name in sorted(former.select_spellings(names))
     )
     new = _format_names([former.new for former in renamed])
+    change = f"which Pangolin now calls {new}"
+    if members and any(len(members.list_namesakes(name, part)) > 1 for name in old):
+        change = "which no longer fits only the deployed member"
     return (
-        f"sso-{part} names {_format_names(list(old))}, which Pangolin now calls {new}."
+        f"sso-{part} names {_format_names(list(old))}, {change}."
         f" pic applies the list with {new}. Write that in the annotation"
     )
 
@@ -128,14 +139,7 @@ def _select_unknown_names(names: Sequence[str], part: str, members: Members) -> 
     """Return the names in a list of `roles` or `users` that fit no member, or several."""
     if part == "roles":
         return tuple(name for name in names if find_role_id(members, name) is None)
-    return tuple(name for name in names if len(_find_users(members, name)) != 1)
-
-
-def _list_namesakes(name: str, part: Part, members: Members) -> list[str]:
-    """Return the present name of each role or user that a written name fits."""
-    if part is Part.ROLES:
-        return [role.name for role in members.roles if role.name == name and not role.admin]
-    return [find_user_name(members, user_id) for user_id in _find_users(members, name)]
+    return tuple(name for name in names if len(members.find_user_ids(name)) != 1)
 
 
 def _format_names(names: Sequence[str]) -> str:
@@ -163,7 +167,7 @@ def _describe_unusable_names(access: Access, members: Members, org: str) -> Iter
                 "sso-roles", name, f"organisation {org} has no such role", roles
             )
     for name in access.users or ():
-        count = len(_find_users(members, name))
+        count = len(members.find_user_ids(name))
         if count == 0:
             advice = "delete the name"
             if access.users == (name,):
@@ -176,9 +180,21 @@ def _describe_unusable_names(access: Access, members: Members, org: str) -> Iter
             )
         elif count > 1:
             yield (
-                f"sso-users names {name}, but that fits {count} users of organisation {org}. Use"
-                " an email address that only one user has, or admit the user with sso-roles"
+                f"sso-users names {name}, but that fits {count} users of organisation {org}. Write"
+                f" the one that you mean: {_describe_accounts(name, members)}"
             )
+
+
+def _describe_accounts(name: str, members: Members) -> str:
+    """Return a spelling that works for each account that a name fits. An id gets its username."""
+    usernames = {user.id: user.username for user in members.users}
+    spellings = []
+    for user_id in members.find_user_ids(name)[:_MOST_NAMES]:
+        spelling = members.user_names[user_id]
+        if spelling.startswith(BY_ID):
+            spelling = f'"{spelling}" (the account with the username {usernames[user_id]})'
+        spellings.append(spelling)
+    return " or ".join(spellings)
 
 
 def _describe_missing_name(annotation: str, name: str, why: str, known: Sequence[str]) -> str:
@@ -187,13 +203,16 @@ def _describe_missing_name(annotation: str, name: str, why: str, known: Sequence
 
 
 def normalise_user_names(access: Access, published: Published | None) -> Access:
-    """Return the access with each user spelt as pic reads it back: by email, else by username.
+    """Return the access with each user spelt as pic reads that account back.
 
-    Otherwise `Ann@example.com` in an annotation would always differ from the live host.
+    Otherwise `Ann@example.com` in an annotation would always differ from the live host. Without a
+    list of users, as in a review, only the letter case is known not to matter.
     """
-    if published is None or published.members is None or not access.users:
+    if not access.users:
         return access
-    members = published.members
+    members = published.members if published else None
+    if members is None:
+        return replace(access, users=tuple(sorted(set(map(fold_user_name, access.users)))))
     names = set()
     for name in access.users:
         identifier = find_user_id(members, name)
@@ -213,16 +232,8 @@ def find_user_id(members: Members, name: str) -> str | None:
     """Return the id of the user with an email, else with a name; None if none or several."""
     if name.startswith(BY_ID):
         return name[1:]
-    ids = _find_users(members, name)
+    ids = members.find_user_ids(name)
     return ids[0] if len(ids) == 1 else None
-
-
-def _find_users(members: Members, name: str) -> list[str]:
-    """Return the ids of all users that a name fits."""
-    if name.startswith(BY_ID):
-        return [user.id for user in members.users if user.id == name[1:]]
-    by_email = [user.id for user in members.users if user.email.lower() == name.lower()]
-    return by_email or [user.id for user in members.users if user.username == name]
 
 
 def find_role_name(members: Members | None, number: int) -> str:
@@ -232,10 +243,9 @@ def find_role_name(members: Members | None, number: int) -> str:
 
 
 def find_user_name(members: Members | None, identifier: str) -> str:
-    """Return the email of a user, else the name; the id if it is not known."""
-    users = members.users if members else ()
-    names = (user.name for user in users if user.id == identifier)
-    return next(names, f"{BY_ID}{identifier}")
+    """Return the name by which plans know a user; the id if that user is not known."""
+    names = members.user_names if members else {}
+    return names.get(identifier, f"{BY_ID}{identifier}")
 
 
 def find_provider_problem(access: Access, published: Published | None, host: str) -> Problem | None:

@@ -181,8 +181,7 @@ class PangolinApi(Target):
 
     def resolve_members(self, access: Access, history: MemberHistory, snapshot: Snapshot) -> Access:
         """Return the access with each role and user under its present name in Pangolin."""
-        spelt = members.normalise_user_names(access, snapshot.published)
-        return members.resolve_members(spelt, history, snapshot.published, host="").access
+        return members.resolve_members(access, history, snapshot.published, host="").access
 
     def observe_foreign_host(
         self, live: LiveResource, key: tuple[str, str], snapshot: Snapshot
