@@ -5,7 +5,8 @@ matches what a release has stored. A report may show a format, but no digest has
 """
 
 import re
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from enum import Enum
 
 # The marks and notes of a register's entries.
 
@@ -26,6 +27,28 @@ SWITCH_IMPLIED = "implied"
 REVOKED_NOTE = "(revoked)"
 # No source has asked for the host in some run, so only a rollback counts, and no other edit.
 LEFT_NOTE = "(left)"
+# These have the standing of each name in a list with an unknown name (`guard.invitations`).
+NAMES_NOTES = {"roles": "(roles)", "users": "(users)"}
+NOTES = (REVOKED_NOTE, LEFT_NOTE, *NAMES_NOTES.values())
+
+
+class Standing(Enum):
+    """What a name in a list of roles or users was in the last deployment, as a sign in a note."""
+
+    KNOWN = "="
+    INVITED = "+"
+    BARRED = "-"
+
+
+def format_names_note(standings: Mapping[str, Standing]) -> str:
+    """Return the note for the hashes of a list's names, such as `=0a1b2c +3d4e5f`."""
+    return " ".join(standings[name].value + name for name in sorted(standings))
+
+
+def parse_names_note(note: str) -> dict[str, Standing]:
+    """Return the standing of each hash in such a note. An unknown sign bars its name."""
+    signs = {standing.value: standing for standing in Standing}
+    return {item[1:]: signs.get(item[0], Standing.BARRED) for item in note.split()}
 
 
 def format_limit_mark(verdict: str, count: int, ratio: float | None) -> str:

@@ -30,6 +30,11 @@ def hash_empty_list() -> str:
     return _make_short_hash()
 
 
+def hash_names(names: Iterable[str]) -> str:
+    """Return the short form of a list of roles or users."""
+    return _make_short_hash(*sorted(names))
+
+
 def _summarise_source(source: Ingress) -> dict[str, str]:
     options = annotations.read(source.annotations, source.labels, source.namespace)
     if options is annotations.NO_OPTIONS:

@@ -2,8 +2,8 @@
 
 The register has the annotations with which each host's access was last deployed. A widening is
 explicit if an owner's Ingress or route has since added, changed or restored the annotation that
-asks for it, and nothing else may have caused it. Any other widening gets an objection, which its
-hold shows. docs/held-changes.md has the table.
+asks for it, and nothing else may have caused it. So is the arrival of an invited member. Any other
+widening gets an objection, which its hold shows. docs/held-changes.md has the table.
 """
 
 from collections.abc import Collection, Mapping, Sequence
@@ -14,13 +14,14 @@ from typing import TYPE_CHECKING
 from pic.model import names
 from pic.model.access_control.policy import MEMBERS, OPEN, SECRETS, AccessPolicy, Part
 from pic.model.access_control.widening import (
+    WayInAdded,
     Widening,
     find_widenings,
     find_widenings_to_approve,
     is_admitted,
     restrict_policy,
 )
-from pic.model.formats import SWITCH_IMPLIED, SWITCH_OFF, SWITCH_ON
+from pic.model.formats import SWITCH_IMPLIED, SWITCH_OFF, SWITCH_ON, Standing
 from pic.model.ingress import Ingress
 from pic.model.marks import FlagMark
 from pic.model.plan import LiveResource, Resource
@@ -35,6 +36,7 @@ from pic.planning.guard import (
 )
 from pic.planning.guard.access_annotations import BLOCK, SSO
 from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.invitations import Invitations
 from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
 from pic.planning.guard.objections import (
     MOST_LOGINS,
@@ -60,12 +62,14 @@ class _Edit:
     """The annotations of one source, as last deployed and now. `old` is None for a new source.
 
     `revoked` names the annotations whose old value a run has since taken from the host.
+    `standings` has the members whose names were unknown in the last deployment.
     """
 
     old: Mapping[str, str] | None
     new: Mapping[str, str]
     is_by_owner: bool
     revoked: Collection[str]
+    standings: Mapping[tuple[Part, str], Standing]
 
     def sets(self, name: str) -> bool:
         """Say whether an annotation is new, changed or restored, and is not switched off."""
@@ -111,7 +115,14 @@ class _Edit:
             return self.switches_off(VISIBILITY)
         if widening.part is Part.SSO:
             return any(map(self.sets, (SSO, *IMPLY_SSO)))
-        return widening.part in PASSING and self.sets(PASSING[widening.part])
+        return widening.part in PASSING and self._asks_for_way_in(widening)
+
+    def _asks_for_way_in(self, widening: Widening) -> bool:
+        """Say whether the widening's annotation is edited, unless its name's standing decides."""
+        member = widening.edit.member if isinstance(widening.edit, WayInAdded) else None
+        if member and (widening.part, member) in self.standings:
+            return self.standings[widening.part, member] is Standing.INVITED
+        return self.sets(PASSING[widening.part])
 
 
 class ExplicitEdits:
@@ -132,6 +143,7 @@ class ExplicitEdits:
         self._hosts = hosts
         self._desired = desired
         self._proxies = proxies
+        self._invitations = Invitations(request)
         self._losing_filters = proxies.losing_filters if proxies else set()
         # Unlike the sources of claims, these lack the annotations that a route inherits.
         self._sources = backends.with_protections(request.snapshot).index_sources()
@@ -277,10 +289,20 @@ class ExplicitEdits:
         for name in builder.resources:
             sources = self._list_sources(name)
             if sources and not self._is_waiting(name, builder):
-                recorded[name] = access_annotations.summarise(sources)
+                recorded[name] = self._build_deployed_record(name, sources)
             else:
                 recorded[name] = self._build_waiting_record(name, builder)
         return recorded
+
+    def _build_deployed_record(self, name: str, sources: Sequence[Ingress]) -> AccessAnnotations:
+        """Return the present annotations of a host, with notes on their unknown names."""
+        record = dict(access_annotations.summarise(sources))
+        for source in sources:
+            key = hash_source(source.about)
+            if any(PASSING[part] in record[key] for part in MEMBERS):
+                notes = self._invitations.make_notes(self._hosts.planned[name], source)
+                record[key] = {**record[key], **notes}
+        return record
 
     def _build_waiting_record(self, name: str, builder: PlanBuilder) -> AccessAnnotations:
         """Return the old annotations of a held or kept host, with notes on what it has lost."""
@@ -346,17 +368,19 @@ class ExplicitEdits:
         old = rollbacks.without_notes(baseline)
         if rollbacks.has_departed(baseline) and present != old:
             return []
-        of_owners = {
-            hash_source(source.about)
-            for source in sources
+        planned = self._hosts.planned[host.id]
+        standings_of_owners = {
+            key: self._invitations.find_standings(planned, source, baseline.get(key, {}))
+            for key, source in ((hash_source(source.about), source) for source in sources)
             if source.kind != names.GATEWAY and source.namespace in host.entry.owners
         }
         return [
             _Edit(
                 old=old.get(key),
                 new=present.get(key, {}),
-                is_by_owner=key in of_owners,
+                is_by_owner=key in standings_of_owners,
                 revoked=rollbacks.list_revoked(baseline.get(key, {})),
+                standings=standings_of_owners.get(key, {}),
             )
             for key in baseline.keys() | present.keys()
         ]

@@ -16,6 +16,7 @@ from pic.model.notices import Problem, Reason
 from pic.model.plan import Record, Resource, make_record_id
 from pic.model.register import AnyEntry, Bucket, HostEntry, RecordEntry, choose_bucket
 from pic.planning.desired import Desired, RefusedClaim
+from pic.planning.guard import invitations
 from pic.planning.guard.explicit_edits import ExplicitEdits
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
@@ -163,8 +164,13 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
         extra_bytes[host] += _FORMER_NAME_BYTES * len(entry.former_names)
         if entry.unmanaged is not OPEN:
             extra_bytes[host] += len(bucket_data.encode_value(unmanaged.as_json(entry.unmanaged)))
+    note_bytes = {
+        key: invitations.estimate_note_bytes(source)
+        for key, source in request.snapshot.index_sources().items()
+    }
     for host, sources in desired.readable_sources.items():
         extra_bytes[host] += _SOURCE_BYTES * len(sources)
+        extra_bytes[host] += sum(note_bytes.get(key, 0) for key in sources)
     bucket_bytes: Counter[str] = Counter()
     for host in {*register.hosts, *(resource.host for resource in desired.resources)}:
         bucket_bytes[choose_bucket(host)] += _PLAIN_ENTRY_BYTES + extra_bytes[host]

@@ -68,8 +68,6 @@ def list_revoked(values: Mapping[str, str]) -> list[str]:
 def without_notes(recorded: AccessAnnotations) -> AccessAnnotations:
     """Return only the annotations of a record."""
     return {
-        source: {
-            name: value for name, value in values.items() if name not in (REVOKED_NOTE, LEFT_NOTE)
-        }
+        source: {name: value for name, value in values.items() if name not in formats.NOTES}
         for source, values in recorded.items()
     }
