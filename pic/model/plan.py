@@ -355,7 +355,6 @@ class Plan:
         sources: The outcome of each Ingress, whatever its class is; empty without a full log.
         removal_reasons: Why live objects of ours are not planned, by namespace and name, and live
             DNS records, by host and family.
-        refused_successors: The end of such a reason, if the source asks for a refused host.
         widening_reasons: Why hosts lose login or block, by host.
         unread: The targets of which it knows nothing, or not enough.
         asked: The access as code that the sources of each host ask for, if a change of it waits.
@@ -381,7 +380,6 @@ class Plan:
     # These fields only explain the plan, so two plans do not differ by them.
     sources: tuple[SourceAccount, ...] = field(default=(), compare=False)
     removal_reasons: Mapping[Key, str] = field(default_factory=dict, compare=False)
-    refused_successors: Mapping[Key, str] = field(default_factory=dict, compare=False)
     widening_reasons: Mapping[str, str] = field(default_factory=dict, compare=False)
     unread: tuple[ReadFailure, ...] = field(default=(), compare=False)
     asked: Mapping[str, Access] = field(default_factory=dict, compare=False)

@@ -80,7 +80,7 @@ def build_notice_line(notice: Notice, values: Values) -> LogLine:
     `values` has the values of invalid annotations, by object and key.
     """
     subject = str(notice.about)
-    if notice.reason is Reason.NO_HOSTS:
+    if notice.reason is Reason.NO_HOSTS and not notice.is_loss:
         return LogLine(logging.WARNING, "ingress skipped (no hosts)", {"ingress": subject})
     if notice.reason is Reason.PIHOLE_UNREADABLE:
         fields = {"ingress": "", "operation": "list", "error": notice.message}

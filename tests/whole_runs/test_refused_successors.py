@@ -58,7 +58,7 @@ def test_a_log_names_the_successor(host):
 
     run = host.lab.up("--log-only")
 
-    assert has_remark(run.out + run.err, "a.exmaple.com")
+    assert f"{HOST} goes offline, and pic refuses a.exmaple.com" in run.err
 
 
 @SLOW

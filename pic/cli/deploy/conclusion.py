@@ -17,7 +17,6 @@ from pic.core.errors import (
     FailedError,
     TargetError,
 )
-from pic.core.text import make_visible
 from pic.engine.declare import plan_messages
 from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outcome, describe_counts
 from pic.model.notices import Held, Level, Notice, Reason, format_approval_digests
@@ -222,19 +221,10 @@ def _print_changes(
     elif not is_known:
         output.print_section(text_report.render_warnings((), still_served=is_left))
         output.print_section(text_report.render_changes(changes, view=output.make_view(context)))
-    if output.log_only or is_known:
-        _print_refused_successors(output, context.plan, changes.removed)
     for host in sorted(deleted):
         output.print_line(f"{host} was already deleted: {kind.deleted} before this run.")
     removed = _exclude_changes(result.changes, failed).removed
     return _report_removed_hosts(output, context, removed) if kind.unpublishes else ()
-
-
-def _print_refused_successors(output: Output, plan: Plan, removed: Sequence[LiveResource]) -> None:
-    """Name each removal whose source asks for a refused host, where no list of changes does."""
-    for live in removed:
-        if sentence := plan.refused_successors.get(live.key):
-            output.print_line(make_visible(f"Removed {live.host}. {sentence}."), logs.WARN)
 
 
 def select_completed_changes(result: DeployResult) -> Changes:

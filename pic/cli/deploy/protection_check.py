@@ -1,4 +1,4 @@
-"""Fails `pic up --check-protection` if a protection is not in force, or roles are mistyped.
+"""Fails `pic up --check-protection` for a protection that is not in force, a slip or a loss.
 
 The run has read every host before it deployed, so the check reads again only what the run has tried
 to change. It judges nothing itself: the rows of `pic status` say which protections are at risk.
@@ -66,7 +66,9 @@ def _check_hosts(
     try:
         return _read_and_check(options, environment, record)
     except PicError as error:
-        return ProtectionCheck(error=_make_error((), [str(error)]))
+        # No later run would find these again.
+        losses = _build_loss_blocks(record)
+        return ProtectionCheck(losses, _make_error(losses, [str(error)]))
     finally:
         logs.end_progress()
 
@@ -85,6 +87,7 @@ def _read_and_check(
 
     hosts = [_build_block(row) for row in report.rows if row.risks]
     hosts += _build_slip_blocks(context.plan.notices)
+    hosts += _build_loss_blocks(record)
     unread = [str(failure) for failure in context.plan.unread]
     if hosts or unread:
         return ProtectionCheck(hosts, _make_error(hosts, unread))
@@ -147,6 +150,19 @@ def _build_slip_blocks(notices: Sequence[Notice]) -> list[Block]:
     }
     label = "waiting for a corrected list of roles"
     return [Block("!", host, label, details=(message,)) for host, message in sorted(slips)]
+
+
+def _build_loss_blocks(record: RunOutcome) -> list[Block]:
+    """Return a block for each host from which the run has taken something without a replacement."""
+    if record.context is None or record.result is None:
+        return []
+    changed = conclusion.select_completed_changes(record.result).names
+    label = "has lost access without its replacement"
+    return [
+        Block("!", notice.host, label, details=(format_sentence(notice.message),))
+        for notice in record.context.plan.notices
+        if notice.is_loss and notice.host and notice.host in changed
+    ]
 
 
 def _make_error(hosts: Sequence[Block], unread: Sequence[str]) -> PicError:

@@ -1,0 +1,215 @@
+"""The job fails if it takes something away, and cannot deploy what the source asks for instead."""
+
+import json
+import re
+
+import pytest
+
+from pic.engine.declare import plan_messages
+from pic.model.notices import Level, Notice, Reason, Ref
+from pic.report.plans import text
+from tests.histories.luck import Luck
+from tests.histories.pangolin import ANN, OPS
+from tests.histories.steps import Fail
+from tests.support.narrowing import HOST, NO_REMOVALS, PASSWORD, new_host
+from tests.support.wording import says
+
+ROLE, DEVS_ONLY = {"sso_roles": "Ops"}, {"sso_roles": "Devs"}
+TEAM, BOB_ONLY = {"sso_users": "ann@example.com, bob@example.com"}, {"sso_users": "bob@example.com"}
+NO_SECRET = {"password_secret_ref": "late"}
+LABEL = "without its replacement"
+slow = pytest.mark.slow
+
+
+@pytest.fixture
+def host():
+    with new_host() as host:
+        host.lab.settings |= {"autoApprove": "explicit"}
+        yield host
+
+
+def run_edit(host, old, new, *flags):
+    host.deploy(**old)
+    host.apply(**new)
+    return host.run_job(*flags)
+
+
+def get_failure(run):
+    return run.err.partition("pic: the check")[2]
+
+
+def test_a_mistyped_role_is_removed_and_fails_that_one_job(host):
+    run = run_edit(host, ROLE, {"sso_roles": "Opps"})
+
+    assert (run.code, host.admitted) == (6, set())
+    assert says(get_failure(run), HOST, "role Ops", "role Opps", "correct the list")
+    assert host.run_job().code == 0
+
+
+def test_a_role_that_an_error_keeps_out_fails_the_job(host):
+    run = run_edit(host, ROLE, DEVS_ONLY | NO_SECRET)
+
+    assert (run.code, host.admitted) == (6, set())
+    assert says(get_failure(run), "role Ops", "role Devs", "red/late")
+
+
+def test_a_mistyped_rename_removes_the_host_and_fails_that_one_job(host):
+    host.deploy()
+    host.rename("a.exmaple.com")
+    host.apply()
+
+    run = host.run_job()
+
+    assert (run.code, HOST in host.lab.ids) == (6, False)
+    assert says(get_failure(run), HOST, "a.exmaple.com", "Undo the edit")
+    assert host.run_job().code == 0
+
+
+@slow
+@pytest.mark.parametrize("way", ["own", "controller", "gateway", "backends"])
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        (TEAM, {"sso_users": "ann@exmaple.com, bob@example.com"}),
+        (TEAM, {"sso_users": "Ann Adams <ann@example.com>, bob@example.com"}),
+        (ROLE, {"sso_users": "cy@example.com"}),
+        (ROLE, {"sso": "true", "sso_user": "bob@example.com"}),
+    ],
+    ids=["address", "display name", "other list", "misspelt key"],
+)
+def test_each_slip_in_a_list_fails_the_job_of_each_kind_of_source(host, way, old, new):
+    host.way = way
+
+    run = run_edit(host, old, new)
+
+    assert (run.code, LABEL in run.err) == (6, True), run.err
+
+
+@slow
+def test_a_slip_in_one_of_two_ingresses_is_named(host):
+    host.apply_sibling(sso_roles="Ops, Devs")
+
+    run = run_edit(host, {"sso_roles": "Ops, Devs"}, {"sso_roles": "Opps, Devs"})
+
+    assert (run.code, "role Opps" in get_failure(run), host.admitted) == (6, True, {"dev"})
+
+
+@slow
+@pytest.mark.parametrize(
+    ("name", "annotations"),
+    [
+        ("b.example.com", NO_SECRET),
+        ("b.example.com", {"sso_users": "cy@example.com"}),
+        ("b.example.com", {"tunnel_name": "nowhere"}),
+        ("b.example.com", {"health_check_interval": "1m"}),
+        ("c.example.com", {}),
+        ("*.example.com", {}),
+        ("https://b.example.com", {}),
+        ("", {}),
+    ],
+    ids=["Secret", "user", "site", "value", "other owner", "wildcard", "URL", "no name"],
+)
+def test_a_rename_fails_the_job_whatever_has_refused_it(host, name, annotations):
+    host.deploy(**PASSWORD)
+    host.rename(name)
+    host.apply(**annotations)
+
+    run = host.run_job()
+
+    assert (run.code, LABEL in run.err, HOST in host.lab.ids) == (6, True, False), run.err
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        (TEAM, BOB_ONLY),
+        pytest.param(BOB_ONLY, {"sso_users": "bob@example.com, cy@example.com"}, marks=slow),
+        pytest.param(ROLE, ROLE | NO_SECRET, marks=slow),
+        pytest.param(TEAM, BOB_ONLY | NO_SECRET, marks=slow),
+    ],
+    ids=["removal", "invitation", "error", "removal beside an error"],
+)
+def test_an_edit_that_loses_nothing_else_passes(host, old, new):
+    assert run_edit(host, old, new).code == 0
+
+
+@slow
+def test_a_plain_rename_passes(host):
+    host.deploy(**ROLE)
+    host.rename("b.example.com")
+    host.apply(**ROLE)
+
+    assert (host.run_job().code, host.lets_in("b.example.com", roles=(OPS,))) == (0, True)
+
+
+@slow
+@pytest.mark.parametrize("names", [TEAM, {"sso_users": "cy@example.com, bob@example.com"}])
+def test_dropping_a_user_who_has_left_passes(host, names):
+    host.deploy(**TEAM)
+    host.server.remove_user(ANN)
+    host.apply(**names)
+
+    assert (host.run_job().code, host.admitted) == (0, {"bob"})
+
+
+@slow
+def test_a_name_that_waits_for_an_approval_is_no_loss(host):
+    host.lab.settings |= {"autoApprove": "none"}
+
+    assert (run_edit(host, ROLE, DEVS_ONLY, "--allow-held").code, host.admitted) == (0, set())
+
+
+@slow
+def test_a_held_removal_is_no_loss(host):
+    host.lab.settings |= NO_REMOVALS
+    host.deploy()
+    host.rename("a.exmaple.com")
+    host.apply()
+
+    run = host.run_job()
+
+    assert (run.code, "goes offline" in run.err) == (8, False)
+
+
+@slow
+def test_a_failed_removal_is_reported_by_the_run_that_makes_it(host):
+    host.deploy(**ROLE)
+    host.apply(sso_roles="Opps")
+    host.server.luck = Luck(Fail(0, 500))
+    failed = host.run_job()
+    host.server.luck = Luck()
+
+    assert (LABEL in failed.err, LABEL in host.run_job().err) == (False, True)
+
+
+@slow
+def test_without_the_flag_the_exit_code_stays_and_each_report_has_the_text(host):
+    host.deploy(**ROLE)
+    host.apply(sso_roles="Opps")
+    notices = json.loads(host.ask("diff", "--output", "json").out)["notices"]
+    (message,) = (notice["message"] for notice in notices if "no longer" in notice["message"])
+
+    reports = [host.ask("diff", "--output", form).out for form in ("text", "markdown")]
+    run = host.lab.up("--log-only")
+
+    assert run.code == 0
+    plain = (re.sub(r"[\\`]", "", report) for report in (*reports, run.err))
+    assert [message in report for report in plain] == [True] * 3
+
+
+def test_no_report_folds_a_loss_into_a_count():
+    notices = [
+        Notice(
+            Reason.INVALID_ANNOTATION,
+            Ref("Ingress", "red", f"app-{number:02}"),
+            f"h{number}.example.com has one of many alike notices",
+            f"h{number}.example.com",
+            is_loss=number >= 58,
+        )
+        for number in range(60)
+    ]
+
+    logged = plan_messages._list_notices(notices, Level.WARNING)  # noqa: SLF001 - needs no plan
+
+    for report in (text.render_warnings(notices), "\n".join(line for _, line in logged)):
+        assert [notice.message in report for notice in notices[57:]] == [False, True, True]
