@@ -66,6 +66,14 @@ class AccessRule:
         return " ".join((self.action, *self.spelling))
 
     @property
+    def for_annotation(self) -> str:
+        """The rule as an item of the annotation `rules`, from which pic reads this same rule."""
+        # A final slash means nothing to Pangolin, and keeps a comma within the path.
+        if self.match == "path" and self.value.endswith(","):
+            return f"{self}/"
+        return str(self)
+
+    @property
     def behind_login(self) -> "AccessRule":
         """The same rule, except that the visitors whom it allows have to log in."""
         return replace(self, action=PASS) if self.action == ALLOW else self

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from itertools import combinations, takewhile
 
 from pic.model.access_control.access import ALLOW, DENY, OPENNESS, PASS, AccessRule
+from pic.model.access_control.rule_values import strip_punctuation
 
 Rules = tuple[AccessRule, ...]
 
@@ -39,6 +40,24 @@ class RuleMoved:
 
 
 RuleEdit = RuleAdded | RuleRemoved | RuleMoved
+
+
+def drop_corrected_rules(old: Rules, new: Rules) -> Rules:
+    """Return the old rules, except those that `new` has without the punctuation of their path.
+
+    Releases up to 0.8.0 deployed `deny path /admin,` with its comma, where it refuses no request
+    that anyone makes. So its correction counts as a new rule, and not as a removed one too.
+    """
+    return tuple(rule for rule in old if rule in new or _correct_path(rule) not in new)
+
+
+def _correct_path(rule: AccessRule) -> AccessRule:
+    if rule.match != "path":
+        return rule
+    # Those releases put a slash before an opening quote.
+    path = rule.spelling[1].removeprefix("/")
+    corrected = strip_punctuation(path)
+    return rule if corrected == path else AccessRule(rule.action, rule.match, corrected)
 
 
 def find_openings(old: Rules, new: Rules, *, has_login: bool) -> Iterator[RuleEdit]:

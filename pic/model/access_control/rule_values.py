@@ -70,6 +70,14 @@ def parse_ip(value: str) -> str:
         raise ValueError("not an IP address, such as 192.0.2.7") from None
 
 
+def strip_punctuation(path: str) -> str:
+    """Return a path from an annotation without a final comma, and without quotes around it."""
+    path = path.rstrip(",")
+    if len(path) > 1 and path[0] == path[-1] == "'":
+        return path[1:-1].rstrip(",")
+    return path
+
+
 def parse_path(value: str) -> str:
     """Return the path of a rule, with a slash at its start."""
     if not _GLOB.fullmatch(value):

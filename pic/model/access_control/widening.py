@@ -235,7 +235,7 @@ def _find_opened_rules(before: AccessPolicy, after: AccessPolicy) -> Iterator[Wi
     if why_unread and not after.get_unread_reason(Part.RULES):
         yield Widening(Part.RULES, Lifted.UNREAD_RULES, remark=why_unread)
         return
-    old, new = before.rules, after.rules
+    old, new = rule_lists.drop_corrected_rules(before.rules, after.rules), after.rules
     edits = list(rule_lists.find_openings(old, new, has_login=before.has_login))
     if not edits or rule_proof.admits_no_more(old, new, may_have_login=True):
         return

@@ -5,13 +5,15 @@ spelling of the same value is no edit.
 """
 
 from collections.abc import Iterable
+from dataclasses import replace
 
 from pic.model.access_control.access import Access
+from pic.model.access_control.policy import Part
 from pic.model.formats import SWITCH_IMPLIED, SWITCH_OFF, SWITCH_ON
 from pic.model.ingress import Ingress
 from pic.model.notices import make_digest
 from pic.model.register import AccessAnnotations, hash_source
-from pic.planning.sources import annotations
+from pic.planning.sources import access_values, annotations
 from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.keys import PASSING, PREFIX, REQUIRE_LOGIN, VISIBILITY
 
@@ -39,7 +41,20 @@ def _summarise_source(source: Ingress) -> dict[str, str]:
     options = annotations.read(source.annotations, source.labels, source.namespace)
     if options is annotations.NO_OPTIONS:
         return {}
-    return _summarise_switches(source, options) | _hash_values(options.access)
+    access = _with_literal_rules(options.access, source)
+    return _summarise_switches(source, options) | _hash_values(access)
+
+
+def _with_literal_rules(access: Access, source: Ingress) -> Access:
+    """Return a source's access with the commas and quotes that the paths of its rules have.
+
+    Releases up to 0.8.0 deployed and hashed those as part of a path. Another hash for the same
+    text would pass for an owner's edit, and approve the path that `allow path /api/*,` now opens.
+    """
+    if not access.rules:
+        return access
+    text = source.annotations[f"{PREFIX}{PASSING[Part.RULES]}"] or ""
+    return replace(access, rules=access_values.parse_literal_rules(text.strip()))
 
 
 def _summarise_switches(source: Ingress, options: IngressOptions) -> dict[str, str]:

@@ -5,6 +5,7 @@ parser is as strict as Pangolin, and stricter where a value is probably a mistak
 """
 
 import re
+from collections.abc import Iterator
 from functools import lru_cache
 
 import yaml
@@ -12,6 +13,7 @@ import yaml
 from pic.core import lists
 from pic.model.access_control.access import ALLOW, DENY, PASS, AccessRule
 from pic.model.access_control.rule_kinds import RULE_KINDS
+from pic.model.access_control.rule_values import strip_punctuation
 from pic.model.backends import RewriteType
 from pic.model.pass_through import HOST_PATTERN, Value, ValueType
 
@@ -90,6 +92,22 @@ def parse_rules(text: str) -> tuple[AccessRule, ...]:
     The text is a YAML list, or a string with commas, of rules such as `allow cidr 10.0.0.0/8`.
     Anything else raises an `UnusableError` that says what the value must be.
     """
+    rules = (
+        _build_rule(number, action, match, strip_punctuation(value) if match == "path" else value)
+        for number, (action, match, value) in enumerate(_split_rules(text), 1)
+    )
+    return tuple(dict.fromkeys(rules))
+
+
+@lru_cache(maxsize=1024)
+def parse_literal_rules(text: str) -> tuple[AccessRule, ...]:
+    """Parse a list like `parse_rules`, but leave its commas and quotes in each path."""
+    rules = (_build_rule(number, *tokens) for number, tokens in enumerate(_split_rules(text), 1))
+    return tuple(dict.fromkeys(rules))
+
+
+def _split_rules(text: str) -> Iterator[tuple[str, str, str]]:
+    """Return the action, the match and the value of each rule, or raise an `UnusableError`."""
     try:
         _check_size(text)
         listed = yaml.load(text, Loader=_LOADER)  # noqa: S506 - it makes only text
@@ -101,7 +119,7 @@ def parse_rules(text: str) -> tuple[AccessRule, ...]:
         raise UnusableError(_EXPECTED_LIST)
     if len(listed) > MOST_RULES:
         raise UnusableError(f"at most {MOST_RULES} rules, not {len(listed)}")
-    return tuple(dict.fromkeys(_parse_rule(at, item) for at, item in enumerate(listed, 1)))
+    return (_split_rule(number, item) for number, item in enumerate(listed, 1))
 
 
 def _check_size(text: str) -> None:
@@ -119,8 +137,8 @@ def _check_size(text: str) -> None:
             raise UnusableError(f"at most {MOST_RULES} rules")
 
 
-def _parse_rule(number: int, item: object) -> AccessRule:
-    """Parse one item of the list of rules: three tokens, as a string or as a list.
+def _split_rule(number: int, item: object) -> tuple[str, str, str]:
+    """Return the three tokens of one item of the list of rules, which is a string or a list.
 
     `number` is the item's position, for the `UnusableError` that anything else raises.
     """
@@ -139,12 +157,15 @@ def _parse_rule(number: int, item: object) -> AccessRule:
         hint = ""
         # A comma separates rules, so the rest of a value such as POST,PUT ends up here.
         if number > 1 and len(tokens) == 1:
-            hint = ". If a value has commas, give each rule a line that begins with '- '"
+            hint = (
+                ". Give each path, address or country a rule of its own. If one value has commas,"
+                " as POST,PUT does, give each rule a line that begins with '- '"
+            )
         raise UnusableError(
             f"a list of rules. Rule {number}, {shown!r}, is not three words (an action, what to"
             f" match, and a value){hint}"
         ) from None
-    return _build_rule(number, action.lower(), match.lower().replace("_", "-"), value)
+    return action.lower(), match.lower().replace("_", "-"), value
 
 
 def _build_rule(number: int, action: str, match: str, value: str) -> AccessRule:

@@ -238,7 +238,8 @@ def _build_host_annotations(live: LiveResource) -> Values:
     }
     # In an annotation, a rule that lets everyone in would look intended.
     if not lets_everyone_in(policy.rules):
-        values["rules"] = "".join(f"- {_quote_list_item(str(rule))}\n" for rule in policy.rules)
+        items = (_quote_list_item(rule.for_annotation) for rule in policy.rules)
+        values["rules"] = "".join(f"- {item}\n" for item in items)
     options = live.spec.access.pass_through
     values |= {option.annotation: value for option, value in options.items()}
     # `sso-provider` would turn on the login, and cannot name a provider by its id.

@@ -5,6 +5,7 @@ from functools import partial
 
 import pytest
 
+from pic.model.access_control.access import parse_rule
 from pic.model.pass_through import HOST_NAME
 from pic.planning.sources import access_values as values
 from pic.planning.sources.access_values import UnusableError
@@ -40,6 +41,35 @@ def test_rules_are_lines_or_lists_in_their_order_and_each_of_them_once() -> None
     ]
 
 
+@pytest.mark.parametrize("action", ["allow", "deny", "pass"])
+@pytest.mark.parametrize(
+    "text",
+    [
+        "- {0} path /admin/*,\n- {0} path /metrics,",
+        "- {0} path '/admin/*'\n- {0} path 'metrics'",
+        "- {0} path '/admin/*',\n- {0} path '/metrics,'\n- {0} path /metrics",
+        "{0} path '/admin/*', {0} path '/metrics',",
+        "{0} path /admin/*,\n{0} path /metrics,",
+        "[{0} path '/admin/*', [{0}, PATH, '/metrics,']]",
+    ],
+)
+def test_a_final_comma_and_quotes_are_no_part_of_a_path(action: str, text: str) -> None:
+    assert lines(text.format(action)) == [f"{action} path /admin/*", f"{action} path /metrics"]
+
+
+@pytest.mark.parametrize("path", ["/tiles/1,2/*", "/a,/b", "/a;", "/*;/*", "/'a'", "/users'"])
+def test_other_punctuation_stays_in_a_path(path: str) -> None:
+    assert lines(f"- deny path {path}") == [f"deny path {path}"]
+
+
+@pytest.mark.parametrize("path", ["/admin/*,", "/'/admin/*'", "/'/admin/*',", "'a'", "/,"])
+def test_a_stored_rule_keeps_its_punctuation_and_has_an_annotation(path: str) -> None:
+    stored = parse_rule(f"deny path {path}")
+
+    assert stored.value.endswith(path)
+    assert values.parse_rules(f"- {stored.for_annotation}") == (stored,)
+
+
 EXAMPLE = "- allow cidr 10.0.0.0/8"
 UNUSABLE_RULES = {
     "empty": ("", [EXAMPLE]),
@@ -59,6 +89,8 @@ UNUSABLE_RULES = {
     "host bits": ("- deny cidr 10.0.0.1/8", [1, "10.0.0.1/8", "10.0.0.0/8"]),
     "range": ("- deny cidr 10/x", [1, "10/x"]),
     "address": ("- deny ip 10.0.0", [1, "10.0.0"]),
+    "only quotes": ("- deny path ''", [1, "not a valid path"]),
+    "two paths": ("deny path /admin/*,/metrics", [2, "/metrics", "a rule of its own"]),
     "backtick": ("- deny path /a`b", [1, "/a`b"]),
     "country": ("- deny country Germany", [1, "Germany", "ISO 3166", "ALL"]),
     "asn": ("- deny asn 0", [1, 0, "ALL"]),

@@ -3,6 +3,8 @@
 import pytest
 
 from dev.pangolin_api.profiles import V1_22
+from pic.model.access_control.access import parse_rule
+from pic.planning.sources.access_values import parse_rules
 from tests.support.homelab import CONTROLLER, GATEWAY, OFFICE, WEB, Homelab
 from tests.support.wording import says
 
@@ -45,6 +47,18 @@ def test_what_has_no_effect_gets_no_annotation(lab, parts):
     lab.resource("a", WEB, **parts)
 
     assert lab.proposed().annotations("a") == {NEW: {"sso": "false"}}
+
+
+@pytest.mark.parametrize("path", ["/api/*,", "'/api/*'", "/'/api/*',"])
+def test_a_path_with_a_final_comma_or_quotes_moves_as_it_is(lab, path):
+    rule = f"allow path {path}"
+    lab.resource("a", WEB, sso=True, rules=(rule,))
+
+    report = lab.proposed()
+
+    assert report["a"]["outcome"] == "equal"
+    assert parse_rules(report.annotations("a")[NEW]["rules"]) == (parse_rule(rule),)
+    assert report["a"]["warnings"] == []
 
 
 def test_targets_that_differ_in_an_annotation_get_an_ingress_each(lab):
