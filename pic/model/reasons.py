@@ -779,10 +779,11 @@ class Reason(StrEnum):
     )
     RULE_DOUBTFUL = _declare_normal(
         "RuleDoubtful",
-        "A rule probably lets in more visitors than you mean. `allow country NL` lets every"
+        "A rule probably does something else than you mean. `allow country NL` lets every"
         " stranger in that country skip the login, and `deny path /admin*` does not refuse"
-        " `/admin/users`. A `deny` has no effect below an `allow` that covers it, and Pangolin's"
-        " versions disagree on a path with `%20` or `..`. pic deploys the rule as it is written.",
+        " `/admin/users`. `/admin,/metrics` is one path, and not two. A rule has no effect below"
+        " another that covers it, and Pangolin's versions disagree on a path with `%20` or `..`."
+        " pic deploys the rule as it is written.",
         "Write the rules that the message shows, unless you mean the rule as it is.",
     )
     RULES_ONLY_ALLOW = _declare_warning(

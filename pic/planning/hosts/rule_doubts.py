@@ -1,7 +1,8 @@
-"""Finds the access rules that probably let in more visitors than their author means. No I/O."""
+"""Finds the access rules that probably do something else than their author means. No I/O."""
 
+import json
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from pic.model.access_control import rule_paths, rule_proof
 from pic.model.access_control.access import DENY, AccessRule
@@ -16,13 +17,15 @@ _OPEN_END = re.compile(r"\(?/?(\.?\*\*?|\.\+)\)?\$?$")
 # Some characters that a rule has to encode, with the wildcards beside them. A comma counts too,
 # because it separates the rules of an annotation.
 _UNWRITABLE = re.compile(r"[^-\w.~&=+!$'();:@]+", re.ASCII)
+# A comma or a semicolon before another path or at the end, perhaps with that path's opening quote.
+_SEPARATOR = re.compile(r"[,;]'?(?=/|$)")
 
 
 def describe_doubts(rules: Rules, *, has_login: bool) -> Iterator[str]:
     """Yield a message on each doubtful rule of a host, with the rules that were probably meant."""
     if has_login:
         yield from _describe_skipped_login(rules)
-    yield from describe_unreliable_rules(rules)
+    yield from describe_unreliable_rules(rules, has_login=has_login)
     for position, rule in enumerate(rules):
         meant = _guess_denied_folder(rule)
         if meant is None:
@@ -37,18 +40,53 @@ def describe_doubts(rules: Rules, *, has_login: bool) -> Iterator[str]:
             )
 
 
-def describe_unreliable_rules(rules: Rules) -> Iterator[str]:
-    """Yield a message on the rules that depend on Pangolin's version, or never have an effect."""
+def describe_unreliable_rules(rules: Rules, *, has_login: bool) -> Iterator[str]:
+    """Yield a message on the rules that may match other requests than they seem to, or none."""
     for rule in rules:
         if rule.depends_on_version:
             yield f"{_describe_readings(rule)}. {_advise_plain_path(rule)}"
-    shadowed = find_shadowed_rules(rules)
-    for allow in dict.fromkeys(shadowed.values()):
-        names = format_first_names([str(rule) for rule in shadowed if shadowed[rule] == allow])
+        if _has_separator(rule):
+            yield (
+                f"{rule} has only one path, because Pangolin takes a comma or a semicolon for a"
+                f" part of it. {_advise_separate_rules(rule)}"
+            )
+    shadowed = find_shadowed_rules(rules, has_login=has_login)
+    for earlier in dict.fromkeys(shadowed.values()):
+        below = [rule for rule in shadowed if shadowed[rule] == earlier]
+        names = format_first_names(list(map(str, below)))
+        advice = f"Move {names} above that rule"
+        # If both match the same requests, another order would only turn the problem round.
+        if earlier in find_shadowed_rules((*below, earlier), has_login=has_login):
+            advice = "Remove the rule that you do not mean"
         yield (
-            f"no request gets to {names}, because the first rule that matches decides, and {allow}"
-            f" stands above. Move {allow} further down"
+            f"no request gets to {names}, because the first rule that matches decides, and"
+            f" {earlier} stands above. {advice}"
         )
+
+
+def _has_separator(rule: AccessRule) -> bool:
+    return rule.match == "path" and bool(_SEPARATOR.search(rule.value))
+
+
+def _advise_separate_rules(rule: AccessRule) -> str:
+    """Return the rules that a path with separators probably stands for, as advice."""
+    parts = filter(None, _SEPARATOR.split(rule.value))
+    paths = (part.removeprefix("/'").rstrip(",;'") for part in parts)
+    meant = [AccessRule(rule.action, rule.match, path) for path in paths]
+    # `/*;/*` and `/..;/admin` are meant as one path, and a part of them may match every request.
+    if len(meant) > 1 and any(part.is_total or part.is_ambiguous for part in meant):
+        return "If you mean several paths, give each a rule of its own"
+    return f"Unless you mean that, write {_format_list(dict.fromkeys(meant))} instead"
+
+
+def _format_list(rules: Iterable[AccessRule], ending: Iterable[AccessRule] = ()) -> str:
+    """Return rules as a value of the annotation. A long list is cut short before its `ending`."""
+    items = [rule.for_annotation for rule in rules]
+    last_items = [rule.for_annotation for rule in ending]
+    # Without quotes, a comma would end its rule.
+    if any("," in item for item in items):
+        return json.dumps([*items, *last_items])
+    return ", ".join((format_first_names(items), *last_items))
 
 
 def _describe_readings(rule: AccessRule) -> str:
@@ -93,12 +131,11 @@ def _describe_skipped_login(rules: Rules) -> Iterator[str]:
     if not skipping:
         return
     behind_login = (rule.behind_login if rule in skipping else rule for rule in rules)
-    meant = [str(rule) for rule in behind_login if rule not in DENY_EVERY_ADDRESS]
-    denials = ", ".join(sorted(map(str, DENY_EVERY_ADDRESS)))
+    meant = (rule for rule in behind_login if rule not in DENY_EVERY_ADDRESS)
     yield (
         f"every stranger {format_first_names(list(skipping.values()))} skips the login, because"
         " that is what allow means. To admit only visitors from there, and ask them to log in,"
-        f" write the rules {format_first_names(meant)}, {denials}"
+        f" write the rules {_format_list(meant, sorted(DENY_EVERY_ADDRESS, key=str))}"
     )
 
 
@@ -106,7 +143,7 @@ def _guess_denied_folder(rule: AccessRule) -> AccessRule | None:
     """Return `deny path /admin/*` for a rule that only looks like it; else None."""
     if (rule.action, rule.match) != (DENY, "path") or rule.value.endswith("/*"):
         return None
-    if rule.depends_on_version:
+    if rule.depends_on_version or _has_separator(rule):
         return None  # The guess would have the same flaw.
     folder = _OPEN_END.sub("", rule.value)
     # Without a folder, the rule is like `/.*`, which rightly refuses hidden files.

@@ -129,15 +129,19 @@ def _check_doubtful_rules(resources: Sequence[Resource], desired: Desired) -> It
 
 
 def _describe_rule_doubts(resource: Resource, desired: Desired) -> Iterator[str]:
+    has_login = resource.policy.has_login
     if rules := resource.spec.access.rules:
-        yield from rule_doubts.describe_doubts(rules, has_login=resource.policy.has_login)
+        yield from rule_doubts.describe_doubts(rules, has_login=has_login)
     elif rules := resource.unmanaged.rules:
-        for message in rule_doubts.describe_unreliable_rules(rules):
+        for message in rule_doubts.describe_unreliable_rules(rules, has_login=has_login):
             yield f"in Pangolin's dashboard, {message}"
     # Whoever is to approve a held list needs the doubts about it beforehand.
     requested = desired.requested_access.get(resource.key)
     if requested and requested.policy.rules != rules:
-        yield from rule_doubts.describe_unreliable_rules(requested.policy.rules)
+        has_login = has_login or requested.policy.has_login
+        yield from rule_doubts.describe_unreliable_rules(
+            requested.policy.rules, has_login=has_login
+        )
 
 
 def _check_skipped_logins(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
@@ -267,7 +271,8 @@ def _describe_rule_gaps(rules: Sequence[AccessRule]) -> Iterator[str]:
                 " Pangolin. To refuse everyone else, end the rules with deny cidr 0.0.0.0/0 and"
                 " deny cidr ::/0"
             )
-        if rule.written.endswith("/") and not rule.value.endswith(("/", "/*")):
+        # A path that ends in a comma needs its slash.
+        if rule.written.endswith("/") and not rule.value.endswith(("/", "/*", ",")):
             yield (
                 f"{rule.written} matches nothing below that path. Write {rule.value}/* to include"
                 f" that, or else {rule.value}"

@@ -191,7 +191,7 @@ class AccessMethods:
             is_last = not self._describe_proxy_filters()
             return "anyone gets in" if is_sure and is_last else "Pangolin asks for no login"
         told = [self._describe_rule(rule, has_login=bool(methods)) for rule in rules]
-        for rule in find_shadowed_rules(rules):
+        for rule in find_shadowed_rules(rules, has_login=bool(methods)):
             told[rules.index(rule)] = f"{rule} has no effect"
         if len(told) > MOST_NAMED + 1:
             rest = rules[MOST_NAMED:-1]

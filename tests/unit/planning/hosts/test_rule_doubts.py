@@ -1,4 +1,4 @@
-"""Tests the advice on rules that let in more visitors than they seem to."""
+"""Tests the advice on rules that do something else than they seem to."""
 
 import pytest
 
@@ -57,7 +57,6 @@ def test_a_denial_that_looks_like_a_prefix_gets_the_rule_to_add(path, meant):
         "deny path /*.php",
         "deny path /admin*, deny path /admin*/*",
         "allow path /public*, allow cidr 10.0.0.0/8",
-        f"{OTHERS_DENIED}, allow country NL",
         "deny path /tax*returns/*, allow path /.well-known/*, deny path /a..b/...",
         "allow path /admin/health, deny path /admin/*",
         "allow path /api, deny path /api/admin/*",
@@ -65,6 +64,18 @@ def test_a_denial_that_looks_like_a_prefix_gets_the_rule_to_add(path, meant):
         "deny path /api/admin/*, allow path /api/*, deny path /api/admin/users",
         f"allow cidr 10.0.0.0/8, {OTHERS_DENIED}",
         "allow cidr 0.0.0.0/0, deny cidr ::/0",
+        "- deny path /tiles/1,2/*\n- deny path /cart;v=1\n- deny method POST,PUT",
+        "deny path /admin/*, allow path /*",
+        "deny cidr 0.0.0.0/0, allow path /hook, allow ip 2001:db8::1",
+        "deny cidr 10.1.0.0/16, allow cidr 10.0.0.0/8",
+        "deny ip 2001:db8::, allow cidr 2001:db8::/32",
+        "deny country ALL, allow cidr 10.0.0.0/8",
+        "deny country-is-not NL, pass country NL",
+        "- deny method POST\n- allow method POST,PUT",
+        "allow path /api/*, allow path /api/v1, pass path /a/*, pass path /a/b",
+        f"deny path /*, {OTHERS_DENIED}, deny country AQ",
+        "allow path /hook/*, deny path /*, allow path /hook/github",
+        "deny cidr 0.0.0.0/0, allow cidr ::/0, allow path /hook",
     ],
 )
 def test_a_rule_that_does_what_it_says_is_not_doubted(rules):
@@ -101,13 +112,11 @@ def test_no_wildcard_is_proposed_that_would_open_a_host_or_lock_everyone_out(rul
     ("allow", "shadowed"),
     [
         ("allow path /api/*", "deny path /api/admin/*"),
-        ("allow path /api/*", "pass path /api"),
         ("allow path /*/public/*", "deny path /a/b/public/*/keys"),
-        ("allow path /*", OTHERS_DENIED),
+        ("allow path /*", "deny cidr 10.0.0.0/8, deny cidr ::/0"),
         ("allow cidr 10.0.0.0/8", "deny ip 10.1.2.3"),
         ("allow cidr 0.0.0.0/0, allow cidr ::/0", "deny path /admin/*"),
         ("allow country ALL", "deny country AQ"),
-        ("allow method PUT", "deny method PUT"),
     ],
 )
 def test_a_rule_that_an_earlier_allow_covers_is_doubted(allow, shadowed):
@@ -115,6 +124,86 @@ def test_a_rule_that_an_earlier_allow_covers_is_doubted(allow, shadowed):
 
     assert says(doubt, f"no request gets to {shadowed}")
     assert list_doubts(f"{shadowed}, {allow}", has_login=False) == []
+
+
+@pytest.mark.parametrize("has_login", [True, False])
+@pytest.mark.parametrize(
+    ("earlier", "shadowed"),
+    [
+        (OTHERS_DENIED, "allow cidr 192.0.2.0/24"),
+        (OTHERS_DENIED, "allow ip 2001:db8::1"),
+        (OTHERS_DENIED, "allow path /hook"),
+        (OTHERS_DENIED, "pass country NL"),
+        ("deny path /*", "allow ip 192.0.2.7"),
+        ("deny path /admin/*", "pass path /admin/health"),
+        ("deny country-is-not NL", "pass country DE"),
+        ("deny country ALL", "pass region 150"),
+        ("deny method POST,PUT", "allow method PUT"),
+        ("pass path /api/*", "deny path /api/admin/*"),
+        ("pass cidr 0.0.0.0/0, pass cidr ::/0", "deny path /admin/*"),
+    ],
+)
+def test_a_rule_below_its_opposite_is_doubted(earlier, shadowed, has_login):
+    above = parse_rules("\n".join(f"- {rule}" for rule in earlier.split(", ")))
+    below = parse_rules(shadowed)
+
+    [doubt] = describe_doubts((*above, *below), has_login=has_login)
+
+    assert f"Move {shadowed} above" in doubt
+    assert any(f"{rule} stands above" in doubt for rule in above)
+    assert not list(describe_doubts((*below, *above), has_login=has_login))
+
+
+@pytest.mark.parametrize(
+    "rules",
+    [
+        "allow method PUT, deny method PUT",
+        "deny ip 192.0.2.7, allow cidr 192.0.2.7/32",
+        f"allow path /*, {OTHERS_DENIED}",
+    ],
+)
+def test_of_opposite_rules_for_the_same_requests_one_has_to_go(rules):
+    [doubt] = list_doubts(rules, has_login=False)
+
+    assert says(doubt, "Remove")
+
+
+@pytest.mark.parametrize(("first", "second"), [("allow", "pass"), ("pass", "allow")])
+def test_pass_differs_from_allow_only_with_a_login(first, second):
+    rules = f"{first} path /api/*, {second} path /api/hook"
+
+    [doubt] = list_doubts(rules)
+
+    assert says(doubt, f"Move {second} path /api/hook", f"{first} path /api/*")
+    assert list_doubts(rules, has_login=False) == []
+
+
+@pytest.mark.parametrize(
+    ("rule", "meant"),
+    [
+        ("deny path /admin/*,/metrics", "deny path /admin/*, deny path /metrics"),
+        ("allow path /a;/b,/c;", "allow path /a, allow path /b, allow path /c"),
+        ("pass path /admin/*;", "pass path /admin/*"),
+        ("deny path /*;,", "deny path /*"),
+        ("deny path /admin*;", "deny path /admin*"),
+        ("deny path '/admin/*';", "deny path /admin/*"),
+        ("deny path '/a','/b'", "deny path /a, deny path /b"),
+        ("deny path /a,/", "deny path /a"),
+        ("deny path /tiles/1,2;/b", '["deny path /tiles/1,2", "deny path /b"]'),
+    ],
+)
+def test_a_path_with_a_separator_gets_the_likely_rules(rule, meant):
+    [doubt] = list_doubts(f"- {rule}")
+
+    assert says(doubt, f"write {meant} instead")
+
+
+@pytest.mark.parametrize("path", ["/*;/*", "/..;/*", "/..;/admin"])
+def test_a_rule_against_path_parameters_is_not_split_into_one_for_every_path(path):
+    [doubt] = list_doubts(f"- deny path {path}")
+
+    assert says(doubt, path)
+    assert doubt.count("deny path") == 1
 
 
 def test_an_ambiguous_path_shadows_no_rule():
