@@ -26,7 +26,7 @@ RecordTakenOver: pic replaces a record that this stack did not create, as pic:pi
 RegisterFull: A ConfigMap of pic's register has no room for a new host or a larger entry.
 RuleConflict: The different `rules` of one host would together admit nobody, so pic refuses or blocks the host.
 RulesOnlyAllow: The host has no login and only `allow` rules, which keep nobody out.
-SchemeGuess: A port has the number 443 or the name https, but Pangolin connects to it with plain HTTP.
+SchemeGuess: A port has the number 443 or a name such as https, but Pangolin connects to it with plain HTTP.
 SharedUnapproved: Visitors can reach a further route of your controller or Gateway, which has not opted in or has an unknown filter.
 TooManyHosts: The Pangolin operator cannot find all of its resources, so a host can stay public although you add a login.
 TunnelFiltered: An allow list at your controller or Gateway sees only the address of newt, and not that of the visitor.

@@ -795,8 +795,9 @@ class Reason(StrEnum):
     )
     SCHEME_GUESS = _declare_normal(
         "SchemeGuess",
-        "The port of a Service has the number 443 or the name https. No annotation or appProtocol"
-        " says that it speaks HTTPS, so Pangolin connects to it with plain HTTP.",
+        "The port of a Service has the number 443, or a name such as https or https-gui. No"
+        " annotation or appProtocol says that it speaks HTTPS, so Pangolin connects to it with"
+        " plain HTTP.",
         "If it speaks HTTPS, set the annotation pangolin.ingress.k8s.io/backend-scheme, or"
         " appProtocol of the Service port, to https.",
     )

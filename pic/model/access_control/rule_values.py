@@ -52,6 +52,12 @@ def parse_cidr(value: str) -> str:
         enclosing_range = ip_network(value, strict=False)
     except ValueError:
         raise ValueError("not an address range, such as 10.0.0.0/8 or 2001:db8::/32") from None
+    # The range around such an address is the whole internet, which is no safe thing to propose.
+    if enclosing_range.prefixlen == 0:
+        raise ValueError(
+            "an address with the prefix length /0, which means everyone. Write the prefix length"
+            " of your network"
+        )
     raise ValueError(f"an address inside a range. Write {format_ip(enclosing_range)}")
 
 

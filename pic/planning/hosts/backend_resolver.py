@@ -393,7 +393,7 @@ def _find_pod_port(service: Service, port: ServicePort) -> int:
 
 def _make_https_hint(service: str, port: ServicePort) -> Problem | None:
     """Return a remark if a port seems to speak HTTPS, although nothing says so."""
-    if port.port != _HTTPS_PORT and port.name.lower() != _HTTPS_NAME:
+    if port.port != _HTTPS_PORT and _HTTPS_NAME not in port.name.lower().split("-"):
         return None
     return Problem(
         Reason.SCHEME_GUESS,

@@ -152,4 +152,4 @@ def _guess_denied_folder(rule: AccessRule) -> AccessRule | None:
     # `/wp-*` stands for several folders, none of which is called `/wp-`.
     if folder.endswith(("-", "_")):
         folder += "*"
-    return AccessRule(DENY, "path", f"{folder}/*")
+    return AccessRule(DENY, "path", f"{folder.removesuffix('/')}/*")

@@ -13,6 +13,7 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.paths import choose_served_path
 from pic.targets.base.interface import StatusRequest
 from pic.targets.pangolin_api import forwarding, rules
+from pic.targets.pangolin_api.client.check_requests import HOST_ADVICE
 from pic.targets.pangolin_api.host import get_new_host_name
 from pic.targets.pangolin_api.live import UNLISTED
 from pic.targets.pangolin_api.sites import find_site_name
@@ -127,7 +128,7 @@ def _check_backends(row: PublicResource) -> Iterator[HostProblem]:
     if unhealthy:
         state = ReadyState.ERROR if len(unhealthy) == len(backends) else ReadyState.PENDING
         message = f"Pangolin's health check fails for {', '.join(dict.fromkeys(unhealthy))}"
-        advice = "Check the pods, and the path and port of the health check"
+        advice = f"Check the pods, and the path and port of the health check. {HOST_ADVICE}"
         yield HostProblem(Link.ENDPOINTS, state, message, advice=advice)
 
 

@@ -14,6 +14,11 @@ from pic.core.json_values import Raw, as_int, as_str
 from pic.model.backends import Backend
 from pic.model.pass_through import HOST_HEADER, TLS_SERVER_NAME, Option, OptionValues
 
+# Visitors' requests carry the public name, but a check carries that of the Service by default.
+HOST_ADVICE = (
+    "If the backend answers an HTTP check only under its public name, set the annotation"
+    f" pangolin.ingress.k8s.io/{HOST_HEADER.annotation} to that name"
+)
 _HEADERS = "hcHeaders"
 _SERVER_NAME = "hcTlsServerName"
 _FOLLOWS = "hcFollowRedirects"

@@ -111,11 +111,16 @@ def refuses_route(response: ApiResponse) -> bool:
 
 def needs_root(response: ApiResponse) -> bool:
     """Say whether a request was refused because its key is that of one organisation."""
-    return response.status == 403 and _LACKS_ROOT in quote_message(response)
+    return _is_forbidden_by_pangolin(response) and _LACKS_ROOT in quote_message(response)
 
 
 def _lacks_action(response: ApiResponse) -> bool:
-    return response.status == 403 and _LACKS_ACTION in quote_message(response)
+    return _is_forbidden_by_pangolin(response) and _LACKS_ACTION in quote_message(response)
+
+
+def _is_forbidden_by_pangolin(response: ApiResponse) -> bool:
+    """Say whether a 403 is Pangolin's own, which is always JSON."""
+    return response.status == 403 and response.body is not None
 
 
 def _lacks_route(response: ApiResponse) -> bool:
@@ -157,7 +162,7 @@ def _make_status_error(response: ApiResponse, request: str, action: str) -> Pang
             kind=FailureClass.INVALID,
         )
     if response.status == 403:
-        return _make_forbidden_error(message, request, action)
+        return _make_forbidden_error(response, request, action)
     kind = _classify_status(response.status)
     remedy = _REMEDIES.get(kind, "")
     if response.status in DOWN:
@@ -194,8 +199,16 @@ def make_permission_error(action: str) -> PangolinError:
     return RejectedError(remedy, kind=FailureClass.AUTH)
 
 
-def _make_forbidden_error(message: str, request: str, action: str) -> PangolinError:
-    """Return the error for a 403: a missing permission, a wrong organisation, or a refusal."""
+def _make_forbidden_error(response: ApiResponse, request: str, action: str) -> PangolinError:
+    """Return the error for a 403, such as a ban, a missing permission or a wrong organisation."""
+    if not _is_forbidden_by_pangolin(response):
+        return RejectedError(
+            f"a proxy or firewall in front of Pangolin refuses {request} (403, not JSON). Allow"
+            f" this machine's address to reach {response.server}. If CrowdSec runs there, it may"
+            " have banned the address",
+            kind=FailureClass.INVALID,
+        )
+    message = quote_message(response)
     if _LACKS_ACTION in message:
         return make_permission_error(action)
     if "organization" in message or _LACKS_ROOT in message:

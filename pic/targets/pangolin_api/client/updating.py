@@ -19,6 +19,7 @@ from pic.core.json_values import Raw
 from pic.model.access_control.coverage import measure_coverage
 from pic.model.published import PublicResource
 from pic.targets.pangolin_api.client import (
+    check_requests,
     credentials,
     lag,
     naming,
@@ -480,7 +481,7 @@ class ResourceUpdate:
             if waited >= self._reader.connection.timeouts.health:
                 raise make_invalid_error(
                     f"a new backend is not healthy after {waited:g} s, so the old backend stays."
-                    " Check the path of its health check"
+                    f" Check the path of its health check. {check_requests.HOST_ADVICE}"
                 )
             self._sleep(_POLL)
             waited += _POLL

@@ -37,6 +37,7 @@ def test_an_origin_that_skips_a_login_gets_the_list_that_was_meant(rules, meant)
         ("/admin*", "/admin/*"),
         ("/admin/.*", "/admin/*"),
         ("/admin.*", "/admin/*"),
+        ("/admin/(.*)", "/admin/*"),
         ("/admin/**", "/admin/*"),
         ("/api/v1(/.+)", "/api/v1/*"),
         ("/wp-*", "/wp-*/*"),

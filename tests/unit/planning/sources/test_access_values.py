@@ -105,6 +105,15 @@ def test_an_unusable_rule_is_named_with_its_place(text: str, facts: list[object]
     assert says(raised.value, *facts)
 
 
+@pytest.mark.parametrize("value", ["192.168.1.0/0", "192.168.1.0/0.0.0.0", "2001:db8::/0"])
+def test_no_range_is_proposed_for_an_address_with_the_prefix_length_zero(value: str) -> None:
+    with pytest.raises(UnusableError) as raised:
+        values.parse_rules(f"allow cidr {value}")
+
+    assert says(raised.value, value, "everyone")
+    assert "/0" not in str(raised.value).rpartition("Write")[2]
+
+
 def test_names_are_separated_by_commas_or_lines_and_sorted() -> None:
     assert values.parse_names("Ops,Dev Team\nOps") == ("Dev Team", "Ops")
 

@@ -5,7 +5,7 @@ import pytest
 from pic.core.errors import FailureClass, PangolinError
 from pic.targets.pangolin_api.client.connection import ApiResponse
 from pic.targets.pangolin_api.client.errors import ConflictError, GoneError, NoRouteError
-from pic.targets.pangolin_api.client.responses import require_data
+from pic.targets.pangolin_api.client.responses import needs_root, refuses_route, require_data
 from tests.support.pangolin_client import fails
 
 INVALID, AUTH = FailureClass.INVALID, FailureClass.AUTH
@@ -53,6 +53,16 @@ def test_gone_taken_and_no_such_route_are_told_apart(
 ) -> None:
     with pytest.raises(error):
         require_data(answer, "GET /x", "")
+
+
+@pytest.mark.parametrize("text", ["", "<p>You don't have permission or root access</p>"])
+def test_a_ban_is_not_blamed_on_pangolin_or_the_key(text: str) -> None:
+    answer = ApiResponse(403, None, text, server="https://api.example.com")
+
+    with fails(INVALID, "GET /x", 403, "proxy", "CrowdSec", answer.server):
+        require_data(answer, "GET /x", "listResources")
+    assert not refuses_route(answer)
+    assert not needs_root(answer)
 
 
 def test_an_answer_of_the_dashboard_is_no_data() -> None:
