@@ -78,10 +78,11 @@ def parse_ip(value: str) -> str:
 
 def strip_punctuation(path: str) -> str:
     """Return a path from an annotation without a final comma, and without quotes around it."""
-    path = path.rstrip(",")
-    if len(path) > 1 and path[0] == path[-1] == "'":
-        return path[1:-1].rstrip(",")
-    return path
+    bare = path.rstrip(",")
+    if bare.startswith("'") and bare.endswith("'"):
+        bare = bare[1:-1].rstrip(",")
+    # An empty path would be refused, and so block a host that has been deployed with this rule.
+    return bare or path
 
 
 def parse_path(value: str) -> str:

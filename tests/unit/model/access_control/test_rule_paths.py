@@ -147,7 +147,7 @@ def test_no_list_counts_as_stricter_that_admits_a_further_request_under_either_r
                 before, after = (AccessPolicy(sso=True, rules=listed) for listed in (old, new))
                 assert not is_proved, (old, new)
                 assert find_widenings(before, after), (old, new)
-            shadowed = find_shadowed_rules(new)
+            shadowed = find_shadowed_rules(new, has_login=True)
             assert decide_requests([rule for rule in new if rule not in shadowed]) == has, new
             wider_in_one_reading += len(readings) == 1
             proved_with_escape += is_proved and "%" in str({*old} ^ {*new})

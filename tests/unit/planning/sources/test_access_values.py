@@ -89,7 +89,6 @@ UNUSABLE_RULES = {
     "host bits": ("- deny cidr 10.0.0.1/8", [1, "10.0.0.1/8", "10.0.0.0/8"]),
     "range": ("- deny cidr 10/x", [1, "10/x"]),
     "address": ("- deny ip 10.0.0", [1, "10.0.0"]),
-    "only quotes": ("- deny path ''", [1, "not a valid path"]),
     "two paths": ("deny path /admin/*,/metrics", [2, "/metrics", "a rule of its own"]),
     "backtick": ("- deny path /a`b", [1, "/a`b"]),
     "country": ("- deny country Germany", [1, "Germany", "ISO 3166", "ALL"]),
@@ -105,7 +104,9 @@ def test_an_unusable_rule_is_named_with_its_place(text: str, facts: list[object]
     assert says(raised.value, *facts)
 
 
-@pytest.mark.parametrize("value", ["192.168.1.0/0", "192.168.1.0/0.0.0.0", "2001:db8::/0"])
+@pytest.mark.parametrize(
+    "value", ["192.168.1.0/0", "192.168.1.0/0.0.0.0", "2001:db8::/0"], ids=["IPv4", "mask", "IPv6"]
+)
 def test_no_range_is_proposed_for_an_address_with_the_prefix_length_zero(value: str) -> None:
     with pytest.raises(UnusableError) as raised:
         values.parse_rules(f"allow cidr {value}")

@@ -56,7 +56,7 @@ def test_each_rule_that_pangolin_accepts_can_be_written_and_is_equal(match):
     rules = [PangolinRule(1, "DROP", match, it).planned for it in accepted]
 
     assert rules
-    assert [parsed(str(it)) for it in rules] == [(it,) for it in rules]
+    assert [parsed(it.for_annotation) for it in rules] == [(it,) for it in rules]
     assert [access.parse_rule(it.written) for it in rules] == rules
 
 
