@@ -112,7 +112,10 @@ class Invitations:
         for entry in present or of_source:
             yield entry, entry.recorded_sources[key]
         if own:
-            yield from ((own, record) for record in own.recorded_sources.values() or [None])
+            yield from ((own, record) for record in own.recorded_sources.values())
+        # A new name inherits an entry without records, and its source's other hosts tell more.
+        if own and not own.recorded_sources and not of_source:
+            yield own, None
 
     @cached_property
     def _entries_by_source(self) -> Mapping[str, Sequence[HostEntry]]:
