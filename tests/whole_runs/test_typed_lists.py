@@ -37,6 +37,7 @@ def test_a_slip_keeps_the_deployed_role_and_fails_until_it_is_corrected(host):
     host.deploy(sso_roles="Ops Devs")
     assert_slip_fails(host, "Ops, Devs")
     assert host.admitted == {"ops"}
+    assert "keeps those of them" in host.ask("diff").out
 
     host.apply(sso_roles="Ops, Devs")
 

@@ -32,6 +32,15 @@ def test_the_default_login_returns_after_the_opt_out_and_a_dashboard_password(ho
     assert (host.lab.up().code, host.door.sso) == (0, True)
 
 
+def test_a_kept_host_that_still_opts_out_gets_no_default_login(host):
+    host.lab.settings |= {"defaultLogin": True}
+    host.deploy(sso="false")
+
+    host.deploy(sso="false", health_check_interval="1m")
+
+    assert host.admits("stranger")
+
+
 def test_a_second_name_goes_online_with_a_login_and_cannot_shed_it(host):
     host.deploy()
     host.edit_in_dashboard("password", value=True)
