@@ -135,7 +135,7 @@ def _list_member_notices(request: PlanRequest, desired: Desired, plan: Plan) -> 
         protectors = protectors or Protectors(request, desired)
         for source in protectors.find_deciding_sources(host):
             if missing := _describe_missing_names(source, host.planned, after, members, cause):
-                message = f"{live.host} no longer admits {_format_names(lost)}, and {missing}"
+                message = f"{live.host} loses {_format_names(lost)}, and {missing}"
                 yield _make_notice(cause, source.about, message, live.host)
 
 
@@ -169,8 +169,8 @@ def _describe_missing_names(
                 unknown.append(format_way_in(part, name))
     if unknown:
         return (
-            f"pic cannot admit {_format_names(unknown)}, because Pangolin has nobody or several by"
-            " that name. If that is a slip, correct the list, and deploy again"
+            f"pic cannot admit {_format_names(unknown)}, which Pangolin does not know, or knows"
+            " more than once. If that is a slip, correct the list, and deploy again"
         )
     # Before the guard, only an error keeps a host.
     if kept_out and planned and planned.kept:

@@ -53,3 +53,8 @@ plan:
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: '*.a.example.net'
+  - level: Warning
+    reason: InvalidHost
+    object: {kind: Ingress, namespace: shop, name: web}
+    host: a.example.net
+    mentions: ['*.a.example.net']

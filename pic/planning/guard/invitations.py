@@ -43,7 +43,7 @@ class Invitations:
 
     def make_notes(self, planned: Resource, source: Ingress) -> dict[str, str]:
         """Return the notes for the record of a source whose access is deployed in full."""
-        notes = {}
+        notes: dict[str, str] = {}
         for part in MEMBERS:
             if self._members is None or part in self._members.unread:
                 notes |= self._keep_note(planned, source, part)
