@@ -50,6 +50,19 @@ def test_the_table_has_both_lists(capsys, key, noun, old, new):
 
 
 @pytest.mark.parametrize(
+    ("new", "lets_more_in"), [("KIM@example.com", False), ("LEE@example.com", True)]
+)
+def test_a_review_ignores_the_letter_case_of_a_user(capsys, new, lets_more_in):
+    write("base", {"a.yaml": [ingress("a", sso_users="kim@example.com")]})
+    write("branch", {"a.yaml": [ingress("a", sso_users=new)]})
+
+    flags = "--offline", "--base=base", "--manifests=branch", "--output=markdown"
+    _, out, _ = run_pic(capsys, "diff", *flags)
+
+    assert ("| users: " in out.replace("`", "")) is lets_more_in
+
+
+@pytest.mark.parametrize(
     ("shown", "held", "is_accepted"),
     [
         (HELD, HELD, True),
