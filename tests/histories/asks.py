@@ -7,8 +7,9 @@ from fnmatch import fnmatch
 from typing import NamedTuple
 
 from tests.histories import strange_keys
+from tests.histories.directory import Directory
 from tests.histories.doors import LOCKS, NOBODY, OPEN, STRANGERS, Door, admitted
-from tests.histories.pangolin import ROLES, SITES, USERS
+from tests.histories.pangolin import SITES
 from tests.histories.steps import (
     COMMON_HOST,
     NAMESPACES,
@@ -35,6 +36,7 @@ RESERVED = (
     *("backend-scheme", "rewrite-path", "rewrite-type"),
 )
 _KEEPING_OUT = ("list", "login", "check")
+_LISTS = {"sso-roles": "roles", "sso-users": "users"}
 _ACTIONS = {"allow": "ACCEPT", "deny": "DROP", "pass": "PASS"}
 
 
@@ -85,6 +87,16 @@ def _names(value):
     return [name.strip() for name in re.split(separators, value.strip())]
 
 
+def list_member_names(annotations):
+    """Return the part and the name of each role and user in some annotations."""
+    return [
+        (part, name)
+        for key, part in _LISTS.items()
+        for name in _names(annotations.get(key, ""))
+        if name
+    ]
+
+
 def _find_mistyped_roles(value, roles):
     """Yield the id of each role in an item such as `ops` or `Ops Devs`. All roles are one word."""
     ids = {name.lower(): number for name, number in roles.items()}
@@ -109,7 +121,9 @@ class Ask(NamedTuple):
         loses_filter: Whether it has a login or an address list of a proxy that it bypasses.
         requires_login: Whether it has `require-login`.
         is_unclear: Whether it has an unknown or unprefixed key that sounds like a protection.
-        lacks_only_names: Whether its only flaw is a role or a user that Pangolin does not know.
+        lacks_only_names: Whether its only flaw is a name that is unknown, former or shared.
+        outdated: The members of its door who only stay if they are deployed, since it has no
+            present name of theirs.
     """
 
     namespace: str
@@ -126,6 +140,7 @@ class Ask(NamedTuple):
     requires_login: bool = False
     is_unclear: bool = False
     lacks_only_names: bool = False
+    outdated: frozenset = frozenset()
 
     @property
     def is_public(self):
@@ -169,8 +184,7 @@ class Tenants:
         deselected: The same for the Ingresses that have lost their class.
         asked: The hosts that each of them has ever asked for.
         services: The annotations of the Service with the ports, by namespace.
-        roles: The ids of the roles of the organisation, by their present name.
-        users: The ids of its present users, by their address.
+        directory: The roles and accounts of the organisation.
         ways: What each Ingress leads to: `controller`, `gateway`, `hosted`, or else its Service.
         parents: The Gateway of each Ingress that is an HTTPRoute.
         gateways: The last step for each Gateway.
@@ -199,8 +213,7 @@ class Tenants:
     secrets: dict = field(default_factory=lambda: dict.fromkeys(NAMESPACES, "first"))
     backends: dict = field(default_factory=lambda: dict.fromkeys(NAMESPACES, True))
     namespaces: dict = field(default_factory=lambda: {it: {} for it in NAMESPACES})
-    roles: dict = field(default_factory=ROLES.copy)
-    users: dict = field(default_factory=USERS.copy)
+    directory: Directory = field(default_factory=Directory)
     ways: dict = field(default_factory=dict)
     parents: dict = field(default_factory=dict)
     gateways: dict = field(default_factory=dict)
@@ -237,6 +250,15 @@ class Tenants:
             annotations = {key: it for key, it in annotations.items() if key not in RESERVED}
         self.ingresses[ingress], self.ports[ingress] = annotations, step.port
         self.asked.setdefault(ingress, set()).update((self.named(ingress), *self._hosts(ingress)))
+        self.note_names()
+
+    def note_names(self):
+        """Remember the present names, and the accounts that a list has by one of them."""
+        self.directory.note_names()
+        for annotations in self.ingresses.values():
+            for part, name in list_member_names(annotations):
+                if part == "users":
+                    self.directory.listed |= self.directory.find_present(part, name)
 
     def named(self, ingress):
         """Return the host in the rule of an Ingress, which `subdomain` may replace."""
@@ -440,6 +462,7 @@ class Tenants:
             requires_login=requires_login,
             is_unclear=is_unclear,
             lacks_only_names=lacks_names and not is_flawed,
+            outdated=self._find_others(annotations, self.directory.find_present),
         )
 
     def _loses_filter(self, ingress):
@@ -454,30 +477,41 @@ class Tenants:
 
     def read_parts(self, namespace, annotations):
         for key, value in annotations.items():
-            if key == "sso-roles":
-                # An unchanged list keeps a role that has got another name.
-                ids = ROLES | self.roles
-                named = frozenset(ids[name] for name in _names(value) if name in ids)
-                yield "roles", named.union(_find_mistyped_roles(value, self.roles))
-            elif key == "sso-users":
-                yield (
-                    "users",
-                    frozenset(USERS[name] for name in _names(value) if name in self.users),
-                )
+            if key in _LISTS:
+                yield _LISTS[key], self._find_possible({key: value})
             elif key == "whitelist-emails":
                 yield "whitelist", frozenset(_names(value))
             elif key == "rules":
                 yield "rules", () if value == UNREADABLE else tuple(map(rule, value.splitlines()))
             elif key in SECRET_REFS:
-                version = "second" if self.secrets[namespace] == "second" else "first"
-                yield SECRET_REFS[key], f"{namespace}-{version}"
+                yield SECRET_REFS[key], f"{namespace}-{self.get_secret_version(namespace)}"
+
+    def _find_possible(self, annotations):
+        """Return all roles and users whom some annotations may admit or keep."""
+        mistyped = _find_mistyped_roles(annotations.get("sso-roles", ""), self.directory.roles)
+        named = (
+            self.directory.find_possible(*written) for written in list_member_names(annotations)
+        )
+        return frozenset(mistyped).union(*named)
+
+    def _find_others(self, annotations, find):
+        """Return the possible members of some annotations that `find` gives for no name."""
+        found = (find(*written) for written in list_member_names(annotations))
+        return self._find_possible(annotations).difference(*found)
+
+    def find_unsure(self, annotations):
+        """Return the members for whom it depends on the deployed list whether they are named."""
+        return self._find_others(annotations, self.directory.find_sure)
+
+    def get_secret_version(self, namespace):
+        return "second" if self.secrets[namespace] == "second" else "first"
 
     def has_secret(self, namespace, settings):
         return self.secrets[namespace] in ("first", "second") and settings.get("readSecrets")
 
     def _lacks_names(self, annotations):
-        roles, users = (set(_names(annotations.get(key, ""))) for key in ("sso-roles", "sso-users"))
-        return not (roles <= {"", "Admin", *self.roles} and users <= {"", *self.users})
+        names = set(list_member_names(annotations)) - {("roles", "Admin")}
+        return not all(self.directory.find_sure(*written) for written in names)
 
     def _is_flawed(self, namespace, annotations):
         return bool(

@@ -9,7 +9,7 @@ from pic.targets.pangolin_api.client.naming import is_for_host
 from tests.histories import doors
 from tests.histories.asks import rule
 from tests.histories.doors import HAND, LOCKS, Door
-from tests.histories.pangolin import ADMIN, CLIENT, OPS, ROLES, USERS
+from tests.histories.pangolin import ADMIN, CLIENT, NAMESAKE, NAMESAKE_USERNAME, OPS, ROLES, USERS
 from tests.histories.steps import CLUSTER_ADDRESS, NAMESPACES, PORTS, STACKS, full_name
 
 # What `Edit` can set, each with the values that are worth trying. `rule` adds one at the top.
@@ -232,6 +232,17 @@ def rename_role(server):
     role["name"] = "Operations" if role["name"] == "Ops" else "Ops"
 
 
+def add_namesake(store):
+    names = {"email": "ann@example.com", "username": NAMESAKE_USERNAME, "name": None}
+    store.users[NAMESAKE] = {"id": NAMESAKE, "orgId": "home", "type": "oidc", **names}
+
+
+def _find_users(store, names):
+    """Return the ids for the first addresses of Ann and Bob, and for the namesake's username."""
+    ids = USERS | {NAMESAKE_USERNAME: NAMESAKE}
+    return [ids[name] for name in names if ids[name] in store.users]
+
+
 def change_address(store, user, address):
     store.users[user].update(email=address, username=address)
 
@@ -279,7 +290,7 @@ def edit(server, host, part, value):
             _edit_resource(store, row, part, value)
             _edit_policy(store, store.deciding(row["resourceId"]), part, value)
     for row in _private_rows(store, host):
-        _edit_private(row, part, value)
+        _edit_private(store, row, part, value)
 
 
 def _edit_resource(store, row, part, value):
@@ -320,7 +331,7 @@ def _edit_policy(store, policy, part, value):
     elif part == "roles":
         policy.roles = [ADMIN, *(ROLES[it] for it in value)]
     elif part == "users":
-        policy.users = [USERS[it] for it in value]
+        policy.users = _find_users(store, value)
     elif part in ("rule", "rules"):
         _edit_rules(store, policy, [value] if part == "rule" else value, keep=part == "rule")
 
@@ -334,12 +345,12 @@ def _edit_rules(store, policy, lines, *, keep):
     policy.flags["applyRules"] = True
 
 
-def _edit_private(row, part, value):
+def _edit_private(store, row, part, value):
     if part == "enabled":
         row["enabled"] = value
     elif part == "roles":
         row["roleIds"] = [ADMIN, *(ROLES[it] for it in value)]
     elif part == "users":
-        row["userIds"] = [USERS[it] for it in value]
+        row["userIds"] = _find_users(store, value)
     elif part == "client":
         row["clientIds"] = [CLIENT] * value

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from dev.pangolin_api import Policy, Route, Visitor
 from dev.pangolin_api.visitors import Gate
-from tests.histories.pangolin import ADMIN, ANN, BOB, CLIENT, DEVS, OPS
+from tests.histories.pangolin import ADMIN, ANN, BOB, CLIENT, DEVS, NAMESAKE, OPS
 from tests.histories.steps import NAMESPACES
 
 HAND = "hand"
@@ -39,6 +39,7 @@ _MEMBERS = {
     "ops": Visitor(user="ops", roles=(OPS,)),
     "ann": Visitor(user=ANN),
     "bob": Visitor(user=BOB),
+    "namesake": Visitor(user=NAMESAKE),
 }
 VISITORS = {
     "anonymous": Visitor(),

@@ -1,7 +1,7 @@
 """Follows the edits of each host's sources since its access was last deployed.
 
 1. With `pic:autoApprove: explicit`, the ledger gets what the table of `explicit` deploys. The first
-   invariant then forbids all other widenings.
+   invariant then forbids all other widenings. `invitations` adds the names that count later.
 2. A plain edit is deployed, unless a fault, a loss or the dashboard has given pic cause for doubt,
    or the limit that `crowds` checks may hold it. A second name that opens may wait too.
 3. Switching SSO off in the dashboard leaves a host as it was deployed: pic restores its own SSO,
@@ -15,6 +15,7 @@ from typing import NamedTuple
 from tests.histories import explicit, invariants, serving
 from tests.histories.crowds import Crowds
 from tests.histories.doors import OPEN, STRANGERS, admitted
+from tests.histories.invitations import Invitations
 from tests.histories.rollbacks import Rollbacks
 from tests.histories.steps import WORDS, full_name
 
@@ -49,7 +50,7 @@ class Edits:
         self._opening, self._plainly_opening = set(), set()
         # The hosts that may have relied on the dashboard, so that a second name of theirs may wait.
         self._first_names = set()
-        self._rollbacks = Rollbacks(referee)
+        self._rollbacks, self._invitations = Rollbacks(referee), Invitations(tenants)
 
     def forget(self, host):
         """Note that no edit of a host is explicit until it has been deployed again."""
@@ -77,9 +78,12 @@ class Edits:
     def allow(self, case):
         """Enter in the ledger what the setting lets the next deployment do to a host."""
         self._opening.discard(case.host)
-        if case.host not in WORDS or not explicit.is_set(case.settings):
+        if case.host not in WORDS:
             return
         record, sources = case.record, self._read_sources(case)
+        self._invitations.deploying(case, sources)
+        if not explicit.is_set(case.settings):
+            return
         doors = dict.fromkeys((*record.doors(), *record.granted))
         # A refused or failed run may have removed a login method that the ledger still has.
         live = case.live(self._referee.sights[case.host])
@@ -98,6 +102,7 @@ class Edits:
                 if any(explicit.loses_login(door, new) for new in allowed):
                     self._opening.add(case.host)
                 record.granted += [new for new in allowed if new not in record.granted]
+        self._invitations.allow(record, [*doors, *record.granted], sources)
 
     def deploying(self, offers):
         self._before, self._offered = self._referee.sights, {offer.host for offer in offers}
@@ -136,6 +141,7 @@ class Edits:
             has_left = not (sources or sight.visits) and case.record.stack == case.stack
             if is_done and (is_deployed or has_left) and not case.record.lost:
                 self.forget(host)
+                self._invitations.settle(host, sources)
                 if source and not case.record.edited:
                     self._sure[host] = _Deployed(source, case.live(sight))
                     self._rollbacks.remember(host, source, case.live(sight))

@@ -11,9 +11,9 @@ from enum import Enum
 class Excuse(Enum):
     """An exception: the invariants that it is about, and why."""
 
-    SSO_FOR_WHITELIST = (1,), "The login of administrators may replace a whitelist at once."
+    SSO_FOR_WHITELIST = (1, 12), "The login of administrators may replace a whitelist at once."
     MADE_PRIVATE = (1,), "A host that anyone can open may become private, which ends its rules."
-    REPAIRED = (1,), "pic may undo an edit in the dashboard of a part that it sets."
+    REPAIRED = (1, 12), "pic may undo an edit in the dashboard of a part that it sets."
     EXPIRED = (1, 9), "A host is forgotten 30 days after it went, or earlier in pic:ephemeral."
     NEVER_READ = (
         (1, 4, 10),
@@ -32,7 +32,7 @@ class Excuse(Enum):
     )
     OTHER_REGISTER = (1, 3), "Stacks know each other only while they share a register namespace."
     NOT_RUN = (
-        (2,),
+        (2, 12),
         "A run that is killed or meets a failing request may leave work undone, but"
         " it ends with 0 or 8 only if it could not read a Secret, a Namespace or the register.",
     )
@@ -43,18 +43,21 @@ class Excuse(Enum):
     )
     ORPHAN = (2, 5), "A plain pulumi up leaves a host that its state does not have, and says so."
     MAY_WAIT = (
-        (2,),
+        (2, 12),
         "Only these edits may wait: an annotation that is itself invalid, a held change of the"
         " login method, a held list of rules, a visibility that the host cannot have, a take-over"
         " that has not happened, and what pic cannot see.",
     )
-    SHARED_POLICY = (2, 5), "Under a shared policy pic writes only a block, and may fail for good."
+    SHARED_POLICY = (
+        (2, 5, 12),
+        "Under a shared policy pic writes only a block, and may fail for good.",
+    )
     NAME_TAKEN = (
         (5,),
         "A resource that was renamed in the dashboard cannot move back while another has its host.",
     )
     BY_HAND = (
-        (2, 4),
+        (2, 4, 12),
         "An edit of roles, users or addresses in the dashboard lasts until the next deep read.",
     )
 

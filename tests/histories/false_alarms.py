@@ -7,6 +7,7 @@ hosts are not judged:
    shows the value.
 2. The resource has lost pic's identifier, so that pic cannot tell who has set its members.
 3. Something else asks for protection: `pic:defaultLogin`, a held change, or the host's proxy.
+4. A former or shared name fits a member whom pic need not have deployed under that name.
 """
 
 from tests.histories import serving, steps
@@ -19,7 +20,8 @@ _ALWAYS_SET = ("blocked", "private", "sso", "rules")
 _OPTIONAL = ("roles", "users", "whitelist", *LOCKS)
 _REWRITING = (steps.Secret, steps.Restore, steps.Rebuild, steps.Lose)
 # A status after every step would slow a search down, and most steps leave no host that matches.
-_WORTH_A_STATUS = (steps.Up, steps.Settle, steps.Edit, steps.Leave, steps.RenameRole)
+_OF_MEMBERS = (steps.Leave, steps.RenameRole, steps.Namesake, steps.ChangeAddress)
+_WORTH_A_STATUS = (steps.Up, steps.Settle, steps.Edit, *_OF_MEMBERS)
 
 
 class FalseAlarms:
@@ -29,6 +31,8 @@ class FalseAlarms:
         self._tenants, self._referee, self._revocations = tenants, referee, revocations
         # By host: the parts that pic has deployed from its sources.
         self._confirmed = {}
+        # By host: the annotations that the last run has met, if it was complete.
+        self._met = {}
         self._filtered, self._step = set(), None
 
     def note_step(self, step):
@@ -42,6 +46,7 @@ class FalseAlarms:
         for host in WORDS:
             if self._has_filter(host):
                 self._filtered.add(host)
+            self._met[host] = self._list_annotations(host) if is_done else None
             case = self._referee.cases[host]
             live = case.live(self._referee.sights[host])
             if is_done and live and not (case.may_be_kept(live) or full_name(host) in result.held):
@@ -81,6 +86,9 @@ class FalseAlarms:
             if written and all(self._matches(case, each, live.door) for each in written):
                 yield host, live.door
 
+    def _list_annotations(self, host):
+        return [self._tenants.ingresses[ingress] for ingress in self._tenants.asking(host)]
+
     def _has_filter(self, host):
         return any(route.filter for route in serving.anywhere(self._tenants, host))
 
@@ -107,8 +115,11 @@ class FalseAlarms:
             return False
         if not statement.parts & LOCKS.keys() <= self._confirmed.get(case.host, set()):
             return False
+        is_edited = self._met.get(case.host) != self._list_annotations(case.host)
+        if statement.unsure and (is_edited or case.record.edited.keys() & {"roles", "users"}):
+            return False
         # A user who has left stays on the resource, and does not get in.
-        door = door.but(users=door.users.intersection(self._tenants.users.values()))
+        door = door.but(users=door.users.intersection(self._tenants.directory.accounts))
         asked = OPEN.but(**statement.values)
         left_to_dashboard = case.record.edited.keys() - case.record.named - statement.parts
         parts = (*_ALWAYS_SET, *(part for part in _OPTIONAL if part not in left_to_dashboard))

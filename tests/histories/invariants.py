@@ -27,6 +27,8 @@
     manual lists the way. `hand_made` checks this.
 11. If a visitor gets in against the annotations, `pic status` fails, and names the host. Nothing
     that lets a change wait excuses that. `intruders` checks this.
+12. A run admits only visitors who got in before, or whom the present annotations admit under
+    present names. No approval excuses that. `admissions` checks this.
 
 `proxies` and `tenancy` say what they mean behind a proxy, `edits` with `pic:autoApprove`, and
 `dashboard_renames` for a renamed resource. `exceptions` has the cases in which they do not hold.
@@ -49,7 +51,7 @@ from tests.histories.exceptions import Excuse
 from tests.histories.ledger import asked_doors
 from tests.histories.steps import NAMESPACES, PORTS, RECORDS, WORDS, full_name
 
-NUMBERS = range(1, 12)
+NUMBERS = range(1, 13)
 ENDS_WELL = (0, 3, 8)
 _NOUNS = {"enabled": "block", "blocked": "block", "private": "privacy"}
 _NOUNS |= {"certificate": "demand for a certificate", "rules": "rules"}

@@ -157,6 +157,15 @@ class Record:
         for part in ("roles", "users", "whitelist") if self.approved and door.blocked else ():
             self.approved[part].add(getattr(door, part))
 
+    def pass_on(self, user, heir):
+        """Let an account that is made again get in, unless a run has removed the old one."""
+        lists = self.approved.get("users", set())
+        lists |= {users | {heir} for users in lists if user in users}
+        inherited = [
+            door.but(users=door.users | {heir}) for door in self.granted if user in door.users
+        ]
+        self.granted += [door for door in inherited if door not in self.granted]
+
     def may_forget(self, excuse):
         """Note that a host may come back as a new one, or with the protection that it had."""
         self.granted += self.doors()

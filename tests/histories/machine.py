@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from random import Random
 
 from tests.histories import choosing, replaying, troubles
+from tests.histories.choosing_accounts import with_accounts
 from tests.histories.choosing_edits import EditChooser, with_explicit
 from tests.histories.choosing_intrusions import choose_ending
 from tests.histories.choosing_protection import ProtectionChooser
@@ -20,7 +21,7 @@ STEPS_OF_WIDENINGS = 50
 # A host has to be deployed, and then kept or held, before an edit counts.
 STEPS_OF_REVOCATIONS = 40
 # Each has a module `choosing_TOPIC`.
-TOPICS = ("reach", "protection", "edits", "widenings", "revocations", "intrusions")
+TOPICS = ("reach", "protection", "edits", "widenings", "revocations", "intrusions", "accounts")
 CRASH = "the referee crashes"
 
 
@@ -67,6 +68,7 @@ def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
     edits. Every third of the remaining ones dwells on protection that may not be in force, and the
     rest, if their number is odd, on what strangers reach. The topic `edits` brings that setting to
     a third of the histories that lack it, and `intrusions` gives half of all histories an ending.
+    `accounts` adds steps about names and rollbacks to three in eleven, and changes no other step.
     """
     random = Random(f"{seed} {number}")  # noqa: S311 - it chooses steps
     chooser, length = _select_chooser(number, topics)
@@ -78,6 +80,8 @@ def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
         chosen = with_explicit(random, chosen)
     if "intrusions" in topics and random.random() < 0.5:
         chosen = [*chosen, *choose_ending(random, chosen)]
+    if "accounts" in topics and number % 11 in (2, 5, 10):
+        chosen = with_accounts(Random(f"{seed} {number} accounts"), chosen)  # noqa: S311
     return [*chosen, Settle()]
 
 

@@ -1,19 +1,12 @@
 """Checks a host whose list of roles or users has a name that Pangolin does not know.
 
-1. A list loses no member whom it still names, even if that member has got another name.
+1. A list loses no member whom it still names, even if that member has got another name, or
+   shares it. A former name ends once the list has had the new one.
 2. The rest of the host is deployed, such as a new backend.
 """
 
+from tests.histories.asks import list_member_names
 from tests.histories.steps import WORDS, full_name
-
-
-def _select_lasting_names(old, new):
-    """Return the annotations of roles and users with the names that an edit has left in them."""
-    lists = {}
-    for key in sorted(old.keys() & new.keys() & {"sso-roles", "sso-users"}):
-        if names := set(old[key].split(", ")) & set(new[key].split(", ")) - {""}:
-            lists[key] = ", ".join(sorted(names))
-    return lists
 
 
 class Members:
@@ -38,19 +31,27 @@ class Members:
                 continue
             annotations = self._tenants.ingresses[asking[0]]
             if last and last[1] == self._before[host]:
-                named = _select_lasting_names(last[0], annotations)
-                self._referee.report(2, host, self._check_lists(case, live.door, named))
+                found = self._check_lists(case, live.door, last[0], annotations)
+                self._referee.report(2, host, found)
             if last and last[0] == annotations:
                 self._referee.report(5, host, self._check_backend(case, live, asking[0]))
             self._last[host] = annotations, sight
 
-    def _check_lists(self, case, door, named):
-        for part, members in self._tenants.read_parts("", named):
+    def _check_lists(self, case, door, old, new):
+        directory = self._tenants.directory
+        old_names, new_names = set(list_member_names(old)), set(list_member_names(new))
+        dropped = [directory.find_possible(*written) for written in old_names - new_names]
+        for part, name in sorted(old_names & new_names):
             if part not in case.record.written or part in case.record.edited:
                 continue
             before = getattr(self._before[case.host].lives[0].door, part)
+            members = directory.find_sure(part, name)
+            if not members:
+                members = before.intersection(directory.find_possible(part, name))
+                # The name may not be the one by which the member was deployed.
+                members = members.difference(*dropped) if len(members) == 1 else set()
             if (before & members) - getattr(door, part):
-                yield "a list loses a member whom it names", f"{named} at {door}"
+                yield "a list loses a member whom it names", f"{name} at {door}"
 
     def _check_backend(self, case, live, ingress):
         (ask,) = case.asks

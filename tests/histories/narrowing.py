@@ -114,7 +114,7 @@ def find_lasting_login(before, after, statements, *, fixed):
         for part in list_parts(door) & {*METHODS, *LISTS}:
             if part in LISTS and part in speaker.values:
                 members = _expand(getattr(door, part)) & _expand(speaker.values[part])
-                door = door.but(**{part: members - speaker.old_roles})
+                door = door.but(**{part: members - speaker.unsure})
             elif part not in speaker.parts | fixed and (shared or LISTS.get(part) in speaker.parts):
                 door = door.but(**{part: getattr(OPEN, part)})
     return door

@@ -7,6 +7,8 @@ from tests.histories.luck import Luck
 # The ids that the store gives them.
 ADMIN, DEVS, OPS = 1, 3, 4
 ANN, BOB = "user-1", "user-2"
+# The second account with Ann's first address, which exists only after the step `Namesake`.
+NAMESAKE, NAMESAKE_USERNAME = "user-idp", "ann.idp"
 CLIENT = 1
 ROLES = {"Devs": DEVS, "Ops": OPS}
 USERS = {"ann@example.com": ANN, "bob@example.com": BOB}

@@ -21,7 +21,8 @@ from tests.histories.tenancy import Tenancy
 
 # Without these, pic cannot know that a host is its own, or cannot send a block.
 _BASIC = ("listResources", "listSites", "listOrgDomains", "updateResource")
-_OF_REPORTS = (4, 11)
+# Each has a first violation of its own, so that it hides none of the others.
+_APART = (4, 11, 12)
 
 
 class Referee:
@@ -73,7 +74,7 @@ class Referee:
 
     def report(self, invariant, host, found, prefix=""):
         """Keep the first violation of each host, and of its reports: others may follow from it."""
-        key = host, invariant if invariant in _OF_REPORTS else False
+        key = host, invariant if invariant in _APART else False
         for symptom, detail in found:
             if self._spoiled.isdisjoint((key, (host, False))):
                 self._spoiled.add(key)
@@ -153,6 +154,9 @@ class Referee:
         """Note that a stack has lost its `register`, or `both` that and its state."""
         for host, record in self.records.items():
             if host in hosts and record.stack in (stack, ""):
+                # Without a stored id, the live account counts as deployed.
+                for live in self.sights[host].lives if what == "both" else ():
+                    self._tenants.directory.listed |= live.door.users
                 record.written, record.lost = set(), "both" if record.lost == "both" else what
                 for live in self.sights[host].lives if record.lost == "both" else ():
                     record.lose_authorship(live.door)

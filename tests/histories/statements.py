@@ -5,7 +5,6 @@ from typing import NamedTuple
 from tests.histories import strange_keys
 from tests.histories.asks import MISSPELT_KEYS, SECRET_REFS, is_invalid
 from tests.histories.doors import LOCKS
-from tests.histories.pangolin import ROLES
 
 METHODS = frozenset({"sso", "whitelist", *LOCKS})
 _PARTS = SECRET_REFS | {
@@ -26,13 +25,13 @@ class Statement(NamedTuple):
         values: The parts that have a valid annotation.
         invalid: Those whose annotation is invalid or misspelt, or whose Secret is unusable.
         doubted: Those for which pic may or may not take an unknown or misplaced key.
-        old_roles: The roles that it lists under a name which they no longer have.
+        unsure: The members that it lists only by a former, shared or mistyped name.
     """
 
     values: dict
     invalid: frozenset
     doubted: frozenset
-    old_roles: frozenset
+    unsure: frozenset
 
     @property
     def parts(self):
@@ -67,9 +66,7 @@ def read_statement(tenants, namespace, annotations, settings):
     if valid.get("visibility") == "private":
         values["private"] = True
     doubted = frozenset(_find_doubted(annotations, tenants.namespaces[namespace]))
-    names = ROLES.keys() & valid.get("sso-roles", "").split(", ")
-    old_roles = frozenset(ROLES[name] for name in names if name not in tenants.roles)
-    return Statement(values, frozenset(invalid), doubted, old_roles)
+    return Statement(values, frozenset(invalid), doubted, tenants.find_unsure(valid))
 
 
 def _find_doubted(annotations, on_namespace):

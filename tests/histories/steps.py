@@ -357,6 +357,19 @@ class Leave(Step):
 
 
 @step
+class Namesake(Step):
+    """Add a second account with Ann's first address, as an identity provider does."""
+
+
+@step
+class ChangeAddress(Step):
+    """Give Ann or Bob, who are called by their first address, an address and a username."""
+
+    user: str
+    address: str
+
+
+@step
 class ReplaceSite(Step):
     """Delete the site with all its targets. The next pod of the chart creates it with a new id."""
 

@@ -48,6 +48,20 @@ pytestmark = pytest.mark.slow
 BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
 SSO = {"sso": "true"}
 FOUND = {
+    "a rollback follows a failed write of rules": [
+        Set({"autoApprove": "explicit"}),
+        Apply("red/a", SSO),
+        Up(),
+        Apply(
+            "red/a",
+            {"sso": "false", "rules": "- pass country NL\n- deny cidr 0.0.0.0/0\n- deny cidr ::/0"},
+        ),
+        Fail(1, 500),
+        Up(),
+        Apply("red/a", SSO),
+        Status(),
+        Up(),
+    ],
     "a block ends explicitly while the default login replaces an annotation": [
         Set({"autoApprove": "explicit", "defaultLogin": True}),
         Apply("red/a", {"sso": "true", "block-access": "true"}),

@@ -8,6 +8,7 @@ import pytest
 
 from dev.pangolin_api.messages import Request
 from tests.histories import choosing, dashboard, machine, replaying, steps, troubles
+from tests.histories.choosing_accounts import with_accounts
 from tests.histories.choosing_edits import EditChooser
 from tests.histories.choosing_intrusions import choose_ending
 from tests.histories.choosing_protection import ProtectionChooser
@@ -38,6 +39,7 @@ def histories():
     random = Random(1)  # noqa: S311
     woven = [troubles.woven(random, it) for it in plain]
     woven += [[*history, *choose_ending(random, history)] for history in plain[:50]]
+    woven += [with_accounts(random, history) for history in plain[:50]]
     return [*(choosing.watched(random, it) for it in woven[:10]), *woven]
 
 

@@ -6,15 +6,18 @@ import traceback
 from collections import Counter
 from copy import deepcopy
 from functools import cache, partial
+from itertools import product
 
 from dev.pangolin_api import V1_19
 from dev.pangolin_api.store import ACTIONS
 from tests.histories import dashboard, repetitions, steps
+from tests.histories.admissions import Admissions
 from tests.histories.advice import Advice
 from tests.histories.agreement import Agreement
 from tests.histories.approvals import Approvals
 from tests.histories.asks import Tenants
 from tests.histories.blocks import Blocks
+from tests.histories.directory import Account
 from tests.histories.external_names import ExternalNames
 from tests.histories.false_alarms import FalseAlarms
 from tests.histories.intruders import Intruders
@@ -25,6 +28,7 @@ from tests.histories.manifests import Manifests
 from tests.histories.members import Members
 from tests.histories.missed import Missed
 from tests.histories.outages import Outages
+from tests.histories.pangolin import ANN, NAMESAKE, USERS
 from tests.histories.pangolin_resources import PangolinResources
 from tests.histories.proxies import Proxies
 from tests.histories.referee import Referee
@@ -96,6 +100,7 @@ class World:
         self._members = Members(self.tenants, self.referee)
         self._revocations = Revocations(self.tenants, self.referee)
         self._intruders = Intruders(self.tenants, self.referee, self._revocations)
+        self._admissions = Admissions(self.tenants, self.referee, self._revocations)
         self._false_alarms = FalseAlarms(self.tenants, self.referee, self._revocations)
         # By stack: the host that its last deployment could take over.
         self._taken = {}
@@ -224,14 +229,36 @@ class World:
 
     def _rename_role(self, _):
         dashboard.rename_role(self.server)
-        roles = self.server.store.roles.values()
-        self.tenants.roles = {it["name"]: it["roleId"] for it in roles}
+        self._read_directory()
 
     def _leave(self, _):
-        if user := self.tenants.users.pop("ann@example.com", None):
+        if ANN in self.tenants.directory.accounts:
             for store in filter(None, (self.server.store, self._copy)):
-                dashboard.remove_user(store, user, has_policies=self.server.version >= V1_19)
-            self.referee.look_again()
+                dashboard.remove_user(store, ANN, has_policies=self.server.version >= V1_19)
+            self._read_directory()
+
+    def _namesake(self, _):
+        if NAMESAKE not in self.server.store.users:
+            dashboard.add_namesake(self.server.store)
+            self._read_directory()
+
+    def _change_address(self, step):
+        dashboard.change_address(self.server.store, USERS[step.user], step.address)
+        self._read_directory()
+
+    def _read_directory(self):
+        store, directory = self.server.store, self.tenants.directory
+        directory.roles = {role["name"]: role["roleId"] for role in store.roles.values()}
+        directory.accounts = {
+            user: Account(row["email"], row["username"])
+            for user, row in store.users.items()
+            if row["orgId"]
+        }
+        self.tenants.note_names()
+        self.referee.look_again()
+        if ANN not in directory.accounts:
+            for heir, record in product(directory.find_heirs(ANN), self.referee.records.values()):
+                record.pass_on(ANN, heir)
 
     def _replace_site(self, _):
         dashboard.replace_site(self.server)
@@ -502,10 +529,13 @@ class World:
         own += self._blocks, self._members, self._revocations, self._second_names, self._unapplied
         for judge in (*own, self._external_names, *of_referee, self._advice, self._intruders):
             judge.deploying(offers)
+        self._admissions.deploying(offers)
         self.trace.append("  pic up")
         before, untouchable = self.referee.sights, self._untouchable(settings)
         self.server.luck = luck
         result = self._run(self.site.up, step.stack, settings, full=step.full)
+        is_whole = result.code in (0, 8) and not (luck.struck or luck.unread or referee.forbidden)
+        self._admissions.deployed(result, is_done=is_whole)
         self.referee.deployed(result, before, is_deep=step.full)
         for name, now in self._untouchable(settings).items():
             if any(now.get(key) != it for key, it in untouchable[name].items()):
