@@ -48,6 +48,24 @@ pytestmark = pytest.mark.slow
 BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
 SSO = {"sso": "true"}
 FOUND = {
+    "a rollback does not get the allow of a list that was written in part": [
+        Apply("red/a", SSO | {"rules": "- allow cidr 10.0.0.0/8"}),
+        Up(),
+        Apply("red/a", SSO | {"rules": "- allow path /admin/*"}),
+        Fail(1, 500),
+        Up(acknowledge="a"),
+        Apply("red/a", SSO | {"rules": "- allow cidr 10.0.0.0/8"}),
+        Up(),
+    ],
+    "a rollback keeps the deny that a failed write was to remove": [
+        Apply("red/a", SSO | {"rules": "- deny path /admin/*"}),
+        Up(),
+        Apply("red/a", SSO | {"rules": "- deny country DE"}),
+        Fail(1, 500),
+        Up(acknowledge="a"),
+        Apply("red/a", SSO | {"rules": "- deny path /admin/*"}),
+        Up(),
+    ],
     "a rollback follows a failed write of rules": [
         Set({"autoApprove": "explicit"}),
         Apply("red/a", SSO),

@@ -99,11 +99,10 @@ class HostSubject:
                 policy = policy.with_part(Part(credential), None)
         if self.live and self.planned:
             policy = effective_access.with_adopted_rules(policy, entry, self.live, self.planned)
-            # The register has the rules of a write that may have failed. To keep the live rules
-            # instead admits nobody new.
-            wanted = effective_access.compute_policy_after(self.planned, self.live).rules
-            if not self.is_confirmed and wanted == self.live.policy.rules:
-                policy = replace(policy, rules=wanted)
+            if not self.is_confirmed:
+                policy = effective_access.without_withdrawn_rules(
+                    policy, entry, self.live, self.planned
+                )
         return policy
 
     def compare_access(self, resource: Resource) -> tuple[AccessPolicy, AccessPolicy]:

@@ -121,6 +121,23 @@ def compute_approved_policy(
     return _compute_takeover_policy(in_force, widest) if objects[0].offered else widest
 
 
+def without_withdrawn_rules(
+    approved: AccessPolicy, entry: HostEntry, live: LiveResource, planned: Resource
+) -> AccessPolicy:
+    """Return the approved policy of an unconfirmed write, with the live rules if it is withdrawn.
+
+    The register has the rules of that write, of which Pangolin may have none or some. A hold would
+    finish it, and so admit visitors whom only pic's memory names. The live rules admit nobody new.
+    """
+    wanted = compute_policy_after(planned, live).rules
+    as_live = replace(approved, rules=live.policy.rules)
+    if wanted == as_live.rules:
+        return as_live
+    if wanted == entry.access.rules or live.policy.shared or not live.policy.is_read(Part.RULES):
+        return approved
+    return as_live if widens_rules(approved, as_live.rules, approved.rules) else approved
+
+
 def _compute_takeover_policy(live: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:
     """Return the approved policy of a resource that pic takes over from someone else.
 
