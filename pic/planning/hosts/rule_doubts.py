@@ -76,7 +76,10 @@ def _advise_separate_rules(rule: AccessRule) -> str:
     # `/*;/*` and `/..;/admin` are meant as one path, and a part of them may match every request.
     if len(meant) > 1 and any(part.is_total or part.is_ambiguous for part in meant):
         return "If you mean several paths, give each a rule of its own"
-    return f"Unless you mean that, write {_format_list(dict.fromkeys(meant))} instead"
+    advice = f"Unless you mean that, write {_format_list(dict.fromkeys(meant))} instead"
+    if len(set(meant)) > 1:
+        return f"{advice}. In a list with dashes, each rule needs a line of its own"
+    return advice
 
 
 def _format_list(rules: Iterable[AccessRule], ending: Iterable[AccessRule] = ()) -> str:
