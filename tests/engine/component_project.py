@@ -114,6 +114,16 @@ class _RealStage(Stage):
         return f"{word}.{self.name}.{BASE}"
 
 
+def install_package(workspace: Workspace) -> None:
+    """Give the project of a workspace a copy of pic's package."""
+    # Pulumi runs a plugin only in its own `venv`, which `pulumi package add` would build.
+    plugin = shutil.copytree(
+        ROOT / "package", workspace.path / "plugin", ignore=shutil.ignore_patterns("venv")
+    )
+    (plugin / "venv").symlink_to(sys.prefix)
+    (workspace.path / "Pulumi.yaml").write_text(PROJECT + PACKAGE)
+
+
 @dataclass(frozen=True)
 class Project:
     """The project with its stack, its namespace and its targets.
@@ -141,12 +151,7 @@ class Project:
 
     def add_package(self) -> None:
         """Let the program call `remote`."""
-        # Pulumi runs a plugin only in its own `venv`, which `pulumi package add` would build.
-        plugin = shutil.copytree(
-            ROOT / "package", self.workspace.path / "plugin", ignore=shutil.ignore_patterns("venv")
-        )
-        (plugin / "venv").symlink_to(sys.prefix)
-        (self.workspace.path / "Pulumi.yaml").write_text(PROJECT + PACKAGE)
+        install_package(self.workspace)
 
     def preview(self, *arguments: str, **env: str) -> Answer:
         streaming = {"PULUMI_ENABLE_STREAMING_JSON_PREVIEW": "true"}

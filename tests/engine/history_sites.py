@@ -20,7 +20,7 @@ from pic.report.plans.notice_blocks import OPENS, WOULD
 from pic.settings.fields import FIELDS
 from pic.settings.stack_file import StackFile
 from tests.engine.answers import answer
-from tests.engine.component_project import PACKAGE, PROJECT
+from tests.engine.component_project import PROJECT, install_package
 from tests.engine.stage import APIS, SECONDS, Cluster, Stage
 from tests.engine.watcher import WELL, watching
 from tests.histories.luck import Luck
@@ -209,7 +209,7 @@ class Package(Component):
 
     def __init__(self, *arguments):
         super().__init__(*arguments)
-        (self.workspace.path / "Pulumi.yaml").write_text(PROJECT + PACKAGE)
+        install_package(self.workspace)
         (self.workspace.path / "__main__.py").write_text(_OF_PACKAGE)
 
     def _configure(self, stack, settings):
