@@ -13,6 +13,7 @@ from pic.model.access_control.policy import MEMBERS, AccessPolicy
 from pic.model.formats import format_way_in
 from pic.model.host_status import PlanState
 from pic.model.ingress import Ingress, Key
+from pic.model.names import SERVICE
 from pic.model.notices import MOST_HOSTS, NO_STOP, Notice, Reason, Ref, Stop
 from pic.model.plan import LiveResource, Plan, Resource
 from pic.model.published import Members
@@ -28,6 +29,7 @@ from pic.planning.sources import annotations
 from pic.planning.sources.keys import PASSING
 
 _NO_HOST = "a rule without a usable host"
+_NO_PORT = "an invalid port"
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,7 +82,8 @@ def _list_refusals(
 ) -> Iterator[tuple[Ref, str, Stop]]:
     """Yield the source, the host and the cause for each refused request."""
     for source, host, problem in select_faults(desired.refused_hosts):
-        yield source.about, host or _NO_HOST, problem.stop
+        nameless = _NO_PORT if source.about.kind == SERVICE else _NO_HOST
+        yield source.about, host or nameless, problem.stop
     sources = request.snapshot.index_sources()
     for host, claimants in desired.claimants.items():
         if plan.statuses[host].exposure is PlanState.REFUSED:

@@ -112,10 +112,8 @@ def bind_stack(  # noqa: PLR0913 - the last six are optional
             **_choose_target(given, settings, transport, ask, is_asked=is_asked),
         }
         settings, _ = parse({**stored, **overrides}, environment)
-    elif is_asked and stored and settings.capabilities.direct and not file.is_set_up():
-        # Someone has set only the target, so the address is still to be asked for.
-        answers = target.offer(given, settings, ask, has_operator=False)
-        overrides = {**overrides, **{key: answers[key] for key in answers.keys() - given.keys()}}
+    elif is_asked and stored and not file.is_set_up():
+        overrides = {**overrides, **target.ask_for_missing(given, settings, ask)}
         settings, _ = parse({**stored, **overrides}, environment)
     examine = partial(_review_targets, file, environment, ask, has_site=_SITE in given)
     review = examine(settings)

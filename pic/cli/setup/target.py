@@ -72,6 +72,14 @@ def offer(
     return values
 
 
+def ask_for_missing(given: Mapping[str, object], settings: Settings, ask: Ask) -> dict[str, object]:
+    """Return the address and the organisation that a new stack with a chosen target still lacks."""
+    if not settings.capabilities.direct:
+        return {}
+    answers = offer(given, settings, ask, has_operator=False)
+    return {key: value for key, value in answers.items() if key not in given}
+
+
 def ask_for_corrections(settings: Settings, problems: Sequence[str], ask: Ask) -> dict[str, object]:
     """Show why Pangolin cannot be read, and return the answers that the user changes."""
     said = "\n".join(["pic cannot read Pangolin:", f"  {problems[0]}", _AGAIN])
