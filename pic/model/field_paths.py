@@ -19,9 +19,11 @@ SITE_NAME = "spec.tunnelRef.name"
 SITE_NAMESPACE = "spec.tunnelRef.namespace"
 ACCESS = "spec.access"
 OWNER_REFERENCES = "metadata.ownerReferences"
-# These two are no fields of the JSON. They stand for a renamed host, and for a take-over.
+# These are no fields of the JSON. They stand for a renamed host, for a take-over, and for the
+# backends that someone has added and disabled.
 HOST = "host"
 MADE_BY = "madeBy"
+DISABLED_BACKENDS = "disabledTargets"
 
 # The oldest operator has one `target` in place of the list `targets`.
 _BACKEND = re.compile(r"spec\.targets?(?:\[(?P<index>\d+)\])?(?:\.(?P<key>.+))?")

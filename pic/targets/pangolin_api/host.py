@@ -23,6 +23,7 @@ class PangolinHost(LiveResource):
         found: Who gets in, whoever has set it; None if that is all in `spec`.
         suspended: Whether pic may enable it, since it has disabled it itself or blocks it instead.
         renamed: The host that someone has given it in place of `host`, unless pic follows that.
+        disabled_backends: The address and port of each disabled backend, if pic has read the paths.
         read_at: When the oldest of the parts that were read was read, in RFC 3339.
         remembered_at: When a deployment last compared the other parts with the register.
         members: The roles and users of the organisation; None if pic has not asked for them.
@@ -31,6 +32,7 @@ class PangolinHost(LiveResource):
     found: AccessPolicy | None = None
     suspended: bool = False
     renamed: str = ""
+    disabled_backends: tuple[str, ...] = ()
     read_at: str = field(default="", compare=False)
     remembered_at: str = field(default="", compare=False)
     members: Members | None = field(default=None, compare=False, repr=False)
@@ -44,11 +46,7 @@ class PangolinHost(LiveResource):
         Pangolin has no labels and no owners to compare. A take-over (`offered`), a host name that
         someone has changed, and access that pic could not read count as differences too.
         """
-        listed_only = not self.routing.is_read
-        for change in spec_changes.compare_specs(resource.spec, self.spec, listed_only=listed_only):
-            # pic neither reads nor writes the lists under a shared policy, so it cannot empty one.
-            if not (self.policy.shared and change.old is None and change.new == []):
-                yield change
+        yield from self._find_spec_differences(resource)
         if self.renamed and not resource.keeps_rename:
             yield FieldChange(field_paths.HOST, self.renamed, self.host)
         if self.former_host == resource.host:
@@ -61,6 +59,18 @@ class PangolinHost(LiveResource):
         # A private host that pic cannot list is kept without being declared.
         if self.access.why and (resource.adopts or not resource.kept):
             yield UNKNOWN_ACCESS
+
+    def _find_spec_differences(self, resource: Resource) -> Iterator[FieldChange]:
+        listed_only = not self.routing.is_read
+        changes = [*spec_changes.compare_specs(resource.spec, self.spec, listed_only=listed_only)]
+        for change in changes:
+            # pic neither reads nor writes the lists under a shared policy, so it cannot empty one.
+            if not (self.policy.shared and change.old is None and change.new == []):
+                yield change
+        # Any other update of the backends deletes these too, and a take-over lists them as losses.
+        is_covered = self.offered or any(field_paths.is_routing(change.path) for change in changes)
+        if self.disabled_backends and not is_covered and not resource.kept:
+            yield FieldChange(field_paths.DISABLED_BACKENDS, [*self.disabled_backends], [])
 
     def drop_departed_users(self, names: tuple[str, ...]) -> tuple[str, ...]:
         """Return a list without the users who are known to have left the organisation."""

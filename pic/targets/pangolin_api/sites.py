@@ -14,6 +14,7 @@ from pic.model.plan import Resource
 from pic.model.published import BY_ID, PublicBackend, Published
 from pic.model.resource_id import ResourceId
 from pic.model.spec import TunnelRef
+from pic.targets.pangolin_api.client.targets import DEFAULT_PRIORITY
 
 
 def find_site_name(published: Published, number: int) -> str:
@@ -99,4 +100,8 @@ def _convert_to_planned(backend: PublicBackend | Backend) -> Backend:
     if backend.path:
         return replace(backend, site=0)
     # The backend of a whole host has a default priority, which the plan does not name.
-    return Backend(backend.ip, backend.port, backend.method, health=backend.health)
+    # Pangolin ignores its match type and its rewrite.
+    priority = None if backend.priority == DEFAULT_PRIORITY else backend.priority
+    return Backend(
+        backend.ip, backend.port, backend.method, priority=priority, health=backend.health
+    )

@@ -5,6 +5,7 @@ from dataclasses import fields, replace
 from operator import attrgetter
 from typing import Any
 
+from pic.core.json_values import Raw, as_list, as_map
 from pic.model import field_paths, serialise
 from pic.model.access_control.access import NO_ACCESS, as_json
 from pic.model.backends import Backend
@@ -44,8 +45,11 @@ def compare_specs(planned: Spec, live: Spec, *, listed_only: bool) -> Iterator[F
     old = _make_comparable(live, listed_only=listed_only)
     old = replace(old, targets=align_backends(new.targets, old.targets))
     absent = _build_null_backend_fields((*new.targets, *old.targets))
+    view = _serialise_spec(new, absent)
+    if any(backend.health and backend.health.port for backend in old.targets):
+        view["targets"] = [*map(_with_check_port, as_list(view.get("targets"), "targets"))]
     for path, (value, found) in find_unequal_fields(
-        _serialise_spec(new, absent), _serialise_spec(old, absent), field_paths.SPEC
+        view, _serialise_spec(old, absent), field_paths.SPEC
     ):
         yield FieldChange(path, found, value)
 
@@ -81,16 +85,28 @@ def _make_comparable(spec: Spec, *, listed_only: bool) -> Spec:
 def _build_null_backend_fields(backends: tuple[Backend, ...]) -> Json:
     """Return the keys to set to null in each backend that lacks them.
 
-    Only the planned keys are compared, so the removal of a rewrite or of a health check shows only
-    if the planned backend has its key. A plan removes a health check by switching it off, and the
-    JSON of a backend leaves out a check that is off.
+    Only the planned keys are compared, so the removal of a priority, a rewrite or a health check
+    shows only if the planned backend has its key. A plan removes a health check by switching it
+    off, and the JSON of a backend leaves out a check that is off.
     """
     absent: Json = {}
+    if any(backend.priority and not backend.path for backend in backends):
+        absent.update(priority=None)
     if any(backend.rewrite for backend in backends):
         absent.update(rewritePath=None, rewritePathType=None)
     if any(backend.health and not backend.health.enabled for backend in backends):
         absent.update(healthCheck=None)
     return absent
+
+
+def _with_check_port(backend: object) -> Raw:
+    """Return a planned backend as JSON, in which a check without a port has null for it.
+
+    Such a check uses the port of its backend, whereas a missing interval or status is not pic's.
+    """
+    row = as_map(backend, "a target")
+    check = as_map(row.get("healthCheck"), "healthCheck")
+    return {**row, "healthCheck": {"port": None, **check}} if check else row
 
 
 def _serialise_spec(spec: Spec, absent: Json) -> Json:
