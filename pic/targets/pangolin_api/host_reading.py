@@ -6,17 +6,26 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypeVar, cast
 
+from pic.core.errors import PangolinError
 from pic.core.json_values import as_str
 from pic.model.access_control.access import Access
 from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
-from pic.model.published import Detail, DetailLevel, HostReading, Members, Published, Question
+from pic.model.published import (
+    Detail,
+    DetailLevel,
+    HostReading,
+    Members,
+    PublicResource,
+    Published,
+    Question,
+)
 from pic.model.resource_id import ResourceId
 from pic.targets.base.interface import HostReader
 from pic.targets.pangolin_api import access, forwarding, reading
 from pic.targets.pangolin_api.client import model, policies, readback, targets
 from pic.targets.pangolin_api.client.connection import IN_FLIGHT
 from pic.targets.pangolin_api.client.errors import GoneError, RejectedError, is_not_allowed
-from pic.targets.pangolin_api.client.reading import Reader
+from pic.targets.pangolin_api.client.reading import Reader, ResourceReader, contradicts_row
 
 T = TypeVar("T")
 _LISTS = {DetailLevel.RULES: (Part.RULES,), DetailLevel.PROTECTION: policies.PROTECTION}
@@ -67,7 +76,9 @@ class ApiHostReader:
                 lists = _LISTS[question.level]
                 policy = policies.fetch_policy(self._reader, question.row, self._members, lists)
                 return HostReading(question, now, policy, failure=_find_read_failure(policy))
-            live, policy = self._fetch_settings_and_policy(question)
+            reader = self._reader.make_resource_reader(question.row)
+            question = replace(question, row=self._fetch_current_row(reader))
+            live, policy = self._fetch_settings_and_policy(reader, question)
         except GoneError:
             return None
         except RejectedError as error:
@@ -103,14 +114,37 @@ class ApiHostReader:
         """Return one object for equal values. The watcher keeps a reading of every host."""
         return cast("T", self._interned_by_repr.setdefault(repr(value), value))
 
+    def _fetch_current_row(self, reader: ResourceReader) -> PublicResource:
+        """Return the row of a resource, which is read again if the resource itself contradicts it.
+
+        Someone has then edited it since the list. With the old row, the plan would take that edit
+        for a difference that it may repair, and the guard would not see it.
+
+        Raises:
+            GoneError: Pangolin does not have the resource any more.
+            PangolinError: The resource has changed once more.
+        """
+        row = reader.row
+        if row.private:
+            return row  # only the list has its settings
+        try:
+            live = reader.fetch_bare_resource(row.id)
+        except RejectedError:
+            return row  # the reading meets this refusal too, and reports it
+        if not contradicts_row(live, row):
+            return row
+        for current in self._reader.fetch_host_resources(live.host):
+            if current.id == row.id:
+                return current
+        raise PangolinError(f"{row.host} changed while pic was reading it. Run pic again")
+
     def _fetch_settings_and_policy(
-        self, question: Question
+        self, reader: Reader, question: Question
     ) -> tuple[model.Live | RejectedError, AccessPolicy]:
         """Read the settings of a resource and its policy, for the levels SETTINGS and WHOLE.
 
         At the level WHOLE, Pangolin's refusal may stand in place of the settings.
         """
-        reader = self._reader
         row = question.row
         managed = question.managed
         if question.level is DetailLevel.WHOLE:
@@ -149,13 +183,17 @@ def fetch_readings(
         earlier = recent.get(question.row.id)
         if earlier and earlier.covers(question):
             readings[question.row.id] = _narrow_reading(earlier, question)
-    readings |= reader.read(
+    fresh = reader.read(
         [question for question in questions if question.row.id not in readings], now
     )
+    readings |= fresh
+    # A reading has a newer row if the resource has contradicted the one in the list.
+    newer_rows = {number: reading.question.row for number, reading in fresh.items()}
     gone = {question.row.id for question in questions} - readings.keys()
+    rows = (newer_rows.get(row.id, row) for row in published.resources if row.id not in gone)
     return replace(
         published,
-        resources=tuple(row for row in published.resources if row.id not in gone),
+        resources=tuple(rows),
         readings={**published.readings, **readings},
     )
 

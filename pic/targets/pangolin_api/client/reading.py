@@ -24,7 +24,7 @@ from pic.targets.pangolin_api.client import openapi, parse, responses
 from pic.targets.pangolin_api.client.connection import ApiResponse, Connection
 from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
 from pic.targets.pangolin_api.client.memo import Memo, Refusals
-from pic.targets.pangolin_api.client.model import RULED, SSO, WHITELIST, Live, Wanted
+from pic.targets.pangolin_api.client.model import ENABLED, RULED, SSO, WHITELIST, Live, Wanted
 
 PAGE = 1000
 POLICY_ACTION = "getResourcePolicy"
@@ -79,6 +79,23 @@ def with_listed_login(live: Live, rows: Iterable[PublicResource]) -> Live:
     listed = {SSO: row.sso, WHITELIST: row.whitelist}
     known = {name: value for name, value in listed.items() if value is not None}
     return replace(live, fields={**live.fields, **known}, credentials=row.credential_ids)
+
+
+def contradicts_row(live: Live, row: PublicResource) -> bool:
+    """Say whether a resource's own response differs from its row in a field that both have.
+
+    A switch that either leaves open is no difference. Pangolin 1.19 to 1.21 leave out each switch
+    that is off, and under a shared policy only the row has the switches that count.
+    """
+    pairs = (
+        (live.host, row.host),
+        (live.nice_id, row.nice_id),
+        (live.fields.get("name"), row.name),
+        (live.get_flag(ENABLED), row.enabled),
+        (live.get_flag(SSO), row.sso),
+        (live.get_flag(WHITELIST), row.whitelist),
+    )
+    return any(own != listed for own, listed in pairs if None not in (own, listed))
 
 
 def _build_page_query(pages: int, _rows: int, search: str = "") -> Mapping[str, str]:
@@ -494,6 +511,10 @@ class ResourceReader(CachingReader):
     """
 
     row: PublicResource = field(kw_only=True)
+
+    def make_resource_reader(self, row: PublicResource) -> "ResourceReader":
+        """Return a reader for a row of the same resource, which keeps the responses so far."""
+        return replace(self, row=row)
 
     def fetch_host_resources(self, host: str) -> tuple[PublicResource, ...]:
         """Return the row if it has this host, without a search."""
