@@ -143,7 +143,7 @@ class _Deployment:
             awaited=here,
             elsewhere={place: ref for place, ref in others if place != cluster},
             is_preview=pulumi.runtime.is_dry_run(),
-            may_refresh=self.program.outside.may_refresh(),
+            read_mode=self.program.outside.choose_read_mode(),
         )
         async with self.program.turn:
             outputs = await children.deploy(request)

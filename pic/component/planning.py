@@ -49,8 +49,7 @@ class ComponentRequest:
         awaited: The objects of `depends_on` that belong into this cluster.
         elsewhere: The clusters of objects whose provider has other settings, each with one object.
         is_preview: Whether the engine has made nothing of the program.
-        may_refresh: Whether the engine may find a block from outside pic. It would lift one that
-            the guard has not seen.
+        read_mode: How much the plan reads of each host in Pangolin.
     """
 
     identity: str
@@ -62,7 +61,7 @@ class ComponentRequest:
     awaited: Sequence[Object] = ()
     elsewhere: Mapping[ProviderCluster, Ref] = field(default_factory=dict)
     is_preview: bool = False
-    may_refresh: bool = False
+    read_mode: ReadMode = ReadMode.PLAN
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,8 +131,8 @@ class ComponentReader:
     def _read_run_context(
         self, config: StackConfig, transport: Transport, request: ComponentRequest
     ) -> RunContext:
-        mode = ReadMode.REFRESH if request.may_refresh else ReadMode.PLAN
-        detail_reader = DetailReader(self.environment, read_options=ReadOptions(mode), deploys=True)
+        options = ReadOptions(request.read_mode)
+        detail_reader = DetailReader(self.environment, read_options=options, deploys=True)
         if not request.is_preview:
             context = run_context.gather_context(
                 config, readers.ClusterReader(transport, detail_reader)

@@ -20,7 +20,9 @@ from pic.core.json_values import Raw
 from pic.engine.declare.hooks import Hooks
 from pic.engine.drive import selection
 from pic.engine.drive.engine import Engine
+from pic.planning.detail_levels import ReadMode
 from pic.settings import project_file
+from pic.settings.other_sources import find_project_file
 
 
 def _export_state(environment: Mapping[str, str]) -> Raw | None:
@@ -50,10 +52,16 @@ class Outside:
     command_line: Callable[[], Sequence[str] | None] = processes.read_cli_arguments
     is_mocked: bool = field(default_factory=lambda: isinstance(get_monitor(), MockMonitor))
 
-    def may_refresh(self) -> bool:
-        """Say whether the engine may read the live resources in this run."""
-        is_asked = selection.may_refresh(self.command_line(), self.environment)
-        return is_asked or project_file.asks_for_refresh(_get_root_directory())
+    def choose_read_mode(self) -> ReadMode:
+        """Return how much the plan reads: all of each host, if the deployment may refresh."""
+        argv = self.command_line()
+        if selection.parse_operation(argv) == "refresh":
+            return ReadMode.DECLARE
+        root = _get_root_directory()
+        # The package knows only the folder of the program, which `main` can set to another one.
+        if not find_project_file(root) or project_file.asks_for_refresh(root):
+            return ReadMode.REFRESH
+        return ReadMode.REFRESH if selection.may_refresh(argv, self.environment) else ReadMode.PLAN
 
 
 @dataclass

@@ -46,7 +46,7 @@ from pic.planning.guard import refusals as guard
 from pic.planning.ownership import markers
 from pic.report import hosts_output
 from pic.run import fingerprint, pending_deletions, stack_config
-from pic.run.run_context import RunContext, read_and_plan
+from pic.run.run_context import read_and_plan
 from pic.run.stack_config import StackConfig
 from pic.settings import project_file
 from pic.settings.kinds import CONFIG_MAP, choose_register_namespace
@@ -107,7 +107,9 @@ def run(
         else:
             _check_cluster_first(transport, config.settings, operation)
             _warn_of_second_state(operation, environment)
-            context = _read_and_plan_for_refresh(config, transport, environment)
+            # Under `pulumi refresh` the provider reads each host, and in a deployment the plan.
+            options = ReadOptions(ReadMode.DECLARE if operation == "refresh" else ReadMode.REFRESH)
+            context = read_and_plan(config, transport, environment, read_options=options)
             if not pulumi.runtime.is_dry_run():
                 context = pending_deletions.wait_and_replan(
                     context, environment, Clock(engine_log.info)
@@ -197,14 +199,6 @@ def _prepare_destroy(
         if state is None or state.buckets:
             raise unread_register.make_refusal_error(config.settings)
     pulumi.run(partial(_refuse_update, config.settings))
-
-
-def _read_and_plan_for_refresh(
-    config: StackConfig, transport: Transport, environment: Mapping[str, str]
-) -> RunContext:
-    # The plan must have each edit that the refresh finds, because the engine undoes it.
-    options = ReadOptions(ReadMode.REFRESH)
-    return read_and_plan(config, transport, environment, read_options=options)
 
 
 def _find_state(new_engine: NewEngine) -> StackState | None:

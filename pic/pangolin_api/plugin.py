@@ -8,7 +8,9 @@ if __name__ == "__main__":
     # The imports make many objects and no garbage. `serving` turns the collector on again.
     gc.disable()
 
+from pic.backend import processes
 from pic.core import pod_wording, wording
+from pic.engine.drive import selection
 from pic.targets.base import serving
 from pic.targets.pangolin_api.client.client import ApiServer, Client, connect
 from pic.targets.pangolin_api.client.model import CredentialValue
@@ -50,9 +52,19 @@ def main(environment: Mapping[str, str]) -> None:
     send.
     """
     wording.set_renderer(pod_wording.make_inherited_renderer(environment))
-    serving.run_provider(
-        PangolinProvider(make_connector(environment), secrets=make_secrets_opener(environment))
+    provider = PangolinProvider(
+        make_connector(environment),
+        secrets=make_secrets_opener(environment),
+        finds_edits=_find_operation() == "refresh",
     )
+    serving.run_provider(provider)
+
+
+def _find_operation() -> str:
+    """Return the operation of the CLI that has started this plugin; empty if that is unknown."""
+    # The parent is the CLI, whatever its name is, unless a wrapper stands between the two.
+    of_parent = selection.parse_operation(processes.read_arguments(os.getppid()))
+    return of_parent or selection.parse_operation(processes.read_cli_arguments())
 
 
 if __name__ == "__main__":

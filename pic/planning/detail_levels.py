@@ -26,14 +26,17 @@ class ReadMode(Enum):
 
     PLAN: To deploy or to review a change.
     WATCH: To see whether a run is due. The deep read of `pic:deepReadHours` is left to that run.
-    REFRESH: To deploy with an engine that may refresh. It would then undo each edit from outside
-        pic, so the guard and the list of planned changes must see those edits too.
+    DECLARE: To declare the hosts under `pulumi refresh`, which deploys nothing, and in which the
+        provider reads each host.
+    REFRESH: To deploy with an engine that may refresh. Its refresh only finds deleted hosts, so
+        the plan has to find each edit from outside pic.
     COMPARE: To find every difference in what pic sets.
     REPORT: To say who gets into each host.
     """
 
     PLAN = auto()
     WATCH = auto()
+    DECLARE = auto()
     REFRESH = auto()
     COMPARE = auto()
     REPORT = auto()
@@ -42,6 +45,7 @@ class ReadMode(Enum):
 _MINIMUM_LEVEL = {
     ReadMode.PLAN: DetailLevel.LIST,
     ReadMode.WATCH: DetailLevel.LIST,
+    ReadMode.DECLARE: DetailLevel.LIST,
     ReadMode.REFRESH: DetailLevel.SETTINGS,
     ReadMode.COMPARE: DetailLevel.SETTINGS,
     ReadMode.REPORT: DetailLevel.WHOLE,
@@ -81,8 +85,11 @@ def choose_details_to_read(
             level = max(level, minimum, hosts.choose_detail_level(live))
         elif read_options.mode is ReadMode.REPORT and may_concern_stack(live, memory):
             level = DetailLevel.WHOLE
-        if level < DetailLevel.SETTINGS and (live.port or live.policy.private):
-            continue  # the list shows all the protection of a port or a private host
+        # The lower levels read only protection. The list shows all of it for a port or a private
+        # host, and a run that only declares hosts need not confirm it.
+        is_enough = live.port or live.policy.private or read_options.mode is ReadMode.DECLARE
+        if level < DetailLevel.SETTINGS and is_enough:
+            continue
         if level > DetailLevel.LIST:
             questions.append(
                 Question(rows[live.pangolin_id], level, hosts.compute_managed_access(live))
@@ -91,7 +98,7 @@ def choose_details_to_read(
 
 
 def _choose_minimum_level(mode: ReadMode, *, is_deep_read_due: bool) -> DetailLevel:
-    if is_deep_read_due and mode is not ReadMode.WATCH:
+    if is_deep_read_due and mode not in (ReadMode.WATCH, ReadMode.DECLARE):
         return max(_MINIMUM_LEVEL[mode], DetailLevel.SETTINGS)
     return _MINIMUM_LEVEL[mode]
 

@@ -69,7 +69,9 @@ def _what_the_dashboard_changed_or_deleted_comes_back(publisher: Publisher) -> N
     edit("DELETE", f"/resource/{ids[HOSTS[0]]}")
     edit("POST", f"/resource/{ids[HOSTS[1]]}", {"sso": False, "stickySession": True})
 
-    assert publisher.up("--refresh").code == 0
+    # This program has no plan, to which the refresh of a deployment would leave the edit.
+    publisher.project.pulumi("refresh", "--yes", "--skip-preview")
+    assert publisher.up().code == 0
 
     assert [server.reach(host) for host in HOSTS[:2]] == ["login"] * 2
     assert server.store.resources[ids[HOSTS[1]]]["stickySession"], "pic does not own this field"

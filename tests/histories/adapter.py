@@ -219,7 +219,7 @@ class _Engine(Engine):
     def _run_operation(self, operation, *, program, target=None, **_):
         self.site.passes += 1
         self.site.server.luck.is_reading = False
-        start = functools.partial(self._start, getattr(program, "variables", {}))
+        start = functools.partial(self._start, operation, getattr(program, "variables", {}))
         applier = Operation(self.stack, self.site.states[self.stack], start)
         if operation == "refresh":
             applier.refresh(target)
@@ -238,16 +238,17 @@ class _Engine(Engine):
             raise EngineError(applier.error)
         return outcome
 
-    def _start(self, variables, package, configuration):
+    def _start(self, operation, variables, package, configuration):
         if package == "kubernetes":
             return Kubernetes(self.site.ask_cluster)
-        return _Provider(_PLUGINS[package], {**self.environment, **variables}, configuration)
+        environment = {**self.environment, **variables}
+        return _Provider(_PLUGINS[package], environment, configuration, operation)
 
 
 class _Provider:
     """The provider of a plugin, with plain values and without its pauses."""
 
-    def __init__(self, program, environment, configuration):
+    def __init__(self, program, environment, configuration, operation):
         connector = plugin.make_connector
 
         def without_pauses(environment):
@@ -261,6 +262,7 @@ class _Provider:
         with (
             patch.object(plugin, "make_connector", without_pauses),
             patch.object(plugin.serving, "run_provider") as serve,
+            patch.object(plugin.processes, "read_arguments", return_value=(operation,)),
         ):
             program.main(environment)
         (self._served,) = serve.call_args.args

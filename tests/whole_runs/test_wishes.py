@@ -2,14 +2,7 @@
 
 import pytest
 
-from dev.pangolin_api import Pangolin
-from pic.model.resource_types import PUBLIC_TYPE
-from pic.targets.pangolin_api.provider import inputs
-from pic.targets.pangolin_api.provider.provider import PangolinProvider
-from pic.targets.pangolin_api.provider.resource import ENDS_BARRIER
 from tests.support.narrowing import HOST, new_host
-from tests.support.pangolin_client import client_of, wanted
-from tests.support.provider import talk
 from tests.support.rebuilding import digest
 
 
@@ -73,31 +66,10 @@ def test_a_login_on_a_further_route_fails_the_schedule_only_for_the_owner(host, 
     assert (host.lab.up("--check-protection").code == 6) == fails
 
 
-def test_the_approved_end_of_a_dashboard_login_is_declared_as_seen(host):
+def test_the_approved_end_of_a_dashboard_login_is_deployed(host):
     host.deploy()
     host.edit_in_dashboard("sso", value=True)
 
     host.lab.up("--full", "--acknowledge", digest(host.lab.up(), HOST))
 
-    marked = [entry for entry in host.site.states["prod"] if entry["inputs"].get(ENDS_BARRIER)]
-    assert [entry["inputs"]["host"] for entry in marked] == [HOST]
     assert host.admits("stranger")
-
-
-def test_a_login_that_the_refresh_finds_goes_only_if_the_plan_has_seen_it():
-    declared = inputs.encode(wanted(sso=False))
-
-    async def refresh_and_compare(calls):
-        await calls.configure({"url": server.url, "org": "home"})
-        stored = (await calls.create(declared))["properties"]
-        server.ask("POST", "/resource/1", {"sso": True})
-        refreshed = (await calls.read("1", stored, declared))["properties"]
-        unseen = await calls.diff("1", refreshed, declared)
-        seen = await calls.diff("1", refreshed, {**declared, ENDS_BARRIER: True})
-        return unseen["changes"], seen["changes"]
-
-    with Pangolin() as server:
-        provider = PangolinProvider(lambda _: client_of(server))
-        urn = f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{declared['host']}"
-
-        assert talk(provider, urn, refresh_and_compare) == ("DIFF_NONE", "DIFF_SOME")

@@ -34,7 +34,7 @@ class RunMode(Enum):
     """A way to run the engine.
 
     PIC: pic drives it, and can add a pass that refreshes or imports.
-    PULUMI: Plain Pulumi runs pic's program once, after a refresh of everything.
+    PULUMI: Plain Pulumi runs pic's program once, and refreshes everything.
     COMPONENT: A user's program runs once, and has no hook before a deletion.
     """
 
@@ -152,6 +152,7 @@ def _fit_to_state(context: RunContext, state: StackState | None, mode: RunMode) 
     """Fit a plan to the engine, which compares it with the state and not with live resources."""
     if state is None and mode is RunMode.PULUMI:
         # A stack that runs a program exists. Its state is unread, which is not empty.
+        context = forced_updates.with_repairs(context, None)
         return kept_resources.without_unread(context, StackState())
     context = with_own_records(context, state)
     state = kept_resources.drop_old_names(context, state or StackState())

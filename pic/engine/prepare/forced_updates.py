@@ -2,7 +2,8 @@
 
 The engine compares a declaration with its state, and planning compares it with Pangolin. So the
 plan learns which credentials the provider will write again, and a host that differs from Pangolin
-alone gets an input that differs from the state. That needs no refresh, which a component lacks.
+alone gets an input that differs from the state. Nothing else makes a deployment undo an edit,
+because its refresh only finds deleted hosts.
 """
 
 from collections.abc import Iterator, Mapping
@@ -76,12 +77,18 @@ def _find_written_credential_ids(resource: Resource, entry: StateResource) -> Ma
     }
 
 
-def with_repairs(context: RunContext, state: StackState) -> RunContext:
-    """Count a repair for each host that the plan updates, where the engine sees no change."""
+def with_repairs(context: RunContext, state: StackState | None) -> RunContext:
+    """Count a repair for each host that the plan updates, where the engine sees no change.
+
+    `state` is None if it cannot be read.
+    """
     # The object of an operator needs no count, because a refresh shows the engine what differs.
     updated = {
         change.resource.host for change in context.changes.updated if change.live.is_observed
     }
+    if state is None:
+        # The last counts are unknown, but none of them is the present time.
+        return replace(context, repairs=dict.fromkeys(updated, context.snapshot.now))
     updated &= state.resources.keys()
     if not updated:
         return context

@@ -22,12 +22,7 @@ from pic.targets.pangolin_api.client.errors import make_invalid_error
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.host import get_new_host_name
 from pic.targets.pangolin_api.provider import inputs
-from pic.targets.pangolin_api.provider.resource import (
-    ENDS_BARRIER,
-    ENDS_BLOCK,
-    KEEPS_CREDENTIALS,
-    UNREAD,
-)
+from pic.targets.pangolin_api.provider.resource import ENDS_BLOCK, KEEPS_CREDENTIALS, UNREAD
 
 DELETE_TIMEOUT = "5m"
 _NO_DOMAIN = "none"
@@ -145,8 +140,6 @@ def _build_declaration(
         properties[KEEPS_CREDENTIALS] = True
     if resource.host in blocked and not wanted.block:
         properties[ENDS_BLOCK] = True
-    if live and _ends_barrier(resource, live):
-        properties[ENDS_BARRIER] = True
     # Pangolin cannot turn the one kind into the other, so the engine replaces the resource.
     # A host that comes from another namespace has no live resource under its key.
     has_other_visibility = (wanted.nice_id, not wanted.private) in rows.ids
@@ -156,14 +149,6 @@ def _build_declaration(
     import_id = str(live.pangolin_id) if live and resource.adopts and not is_replaced else ""
     # The engine hangs if a delete fails that it has put first. A failed create is a plain failure.
     return Declaration(resource.host, properties, import_id, creates_first=is_replaced)
-
-
-def _ends_barrier(resource: Resource, live: LiveResource) -> bool:
-    """Say whether the plan knowingly ends a host's SSO, enables the host, or changes its rules."""
-    before = live.policy
-    after = resource.spec.policy.with_unmanaged_from(before)
-    ends_sso = before.sso and not after.sso
-    return ends_sso or (after.enabled and not before.enabled) or after.rules != before.rules
 
 
 def _with_dashboard_host(wanted: Wanted, published: Published, live: LiveResource) -> Wanted:

@@ -1,4 +1,4 @@
-"""Reads resources for Pulumi's refresh, by the same requests as for the plan.
+"""Reads resources for Pulumi's refresh: in full, or only whether each still exists.
 
 Nothing that guards or confirms a write may read through this module, because its lists are as old
 as the refresh.
@@ -49,6 +49,21 @@ class Refresh:
         with suppress(PangolinError):
             is_listed = any(row.id == number for row in private.fetch_resources(caching))
         return private.fetch_live(caching if is_listed else self._reader, number, asked)
+
+    def fetch_identity(self, number: ResourceId) -> Live | None:
+        """Return a resource with at least its host and its niceId; None if it is gone."""
+        kind = "private" if number.private else "public"
+        with suppress(PangolinError):
+            rows = self._org_lists.read_once(kind, lambda: self._fetch_rows_like(number))
+            if row := rows.get(number):
+                return Live(number, row.host, {"niceId": row.nice_id})
+        return private.fetch_public_or_private(self._reader, number, None)
+
+    def _fetch_rows_like(self, number: ResourceId) -> dict[ResourceId, PublicResource]:
+        """Return the list that has a resource, the public or the private one, by id."""
+        reader = self._reader
+        rows = private.fetch_resources(reader) if number.private else reader.fetch_resources()
+        return {row.id: row for row in rows}
 
 
 @dataclass(frozen=True, slots=True)

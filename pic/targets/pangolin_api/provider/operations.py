@@ -101,9 +101,14 @@ def read_resource(client: Client, number: ResourceId, asked: Wanted | None = Non
 
 
 def read_for_engine(
-    link: SharedClient, number: ResourceId, asked: Wanted, state: Raw
+    link: SharedClient, number: ResourceId, asked: Wanted | None, state: Raw
 ) -> Live | None:
-    """Read a resource for a refresh or, without a state, for an import; None if it is gone."""
+    """Read a resource for a refresh or, without a state, for an import; None if it is gone.
+
+    If nothing is `asked`, the result may have only the host and the niceId.
+    """
+    if asked is None:
+        return link.refresh.fetch_identity(number)
     if state:
         return link.refresh.fetch_live(number, asked)
     # An import may come long after the refresh has read its lists, and a write follows it.

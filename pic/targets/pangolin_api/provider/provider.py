@@ -14,14 +14,14 @@ from pulumi.provider.experimental import provider as sdk
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.json_values import Raw, as_str
+from pic.core.json_values import as_str
 from pic.model.resource_types import READS_SECRETS
 from pic.targets.base import INTERRUPTED, NOT_CONFIGURED, values
 from pic.targets.base.values import unwrap_values, wrap_values
 from pic.targets.pangolin_api.client import readback
 from pic.targets.pangolin_api.client.client import ApiServer, Client
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError, make_invalid_error
-from pic.targets.pangolin_api.provider import inputs, late_edits, operations, resource
+from pic.targets.pangolin_api.provider import inputs, operations, resource
 from pic.targets.pangolin_api.provider.operations import ReadSecret, SharedClient
 
 # Connects to the organisation that the engine configured.
@@ -35,16 +35,25 @@ T = TypeVar("T")
 
 
 class PangolinProvider(sdk.Provider):
-    """The provider of the public hosts of one organisation."""
+    """The provider of the public hosts of one organisation.
 
-    def __init__(self, connect: Connect, secrets: OpenSecrets | None = None) -> None:
+    Args:
+        connect: Returns the client.
+        secrets: Opens the Secrets of the cluster.
+        finds_edits: Whether a refresh reads each host in full, as under `pulumi refresh`. Otherwise
+            it only finds deleted hosts. In a deployment, the engine would undo each edit that the
+            refresh finds, also one that arrived after the plan, and that the guard has not seen.
+    """
+
+    def __init__(
+        self, connect: Connect, secrets: OpenSecrets | None = None, *, finds_edits: bool = True
+    ) -> None:
         self._connect = connect
         self._secrets = secrets
+        self._finds_edits = finds_edits
         self._link: SharedClient | None = None
         self._threads = ThreadPoolExecutor(_CALLS, thread_name_prefix="pangolin")
         self._is_cancelled = False
-        # The state that each resource had before its refresh, by id.
-        self._before_refresh: dict[str, Raw] = {}
 
     async def get_schema(self, request: sdk.GetSchemaRequest) -> sdk.GetSchemaResponse:
         """Return the schema of the resource."""
@@ -77,9 +86,6 @@ class PangolinProvider(sdk.Provider):
     async def diff(self, request: sdk.DiffRequest) -> sdk.DiffResponse:
         """Compare state and inputs. Another visibility replaces the resource."""
         old, new = unwrap_values(request.old_state), unwrap_values(request.new_inputs)
-        stored = self._before_refresh.get(request.resource_id)
-        if stored and late_edits.has_unjudged_protection(stored, old, new):
-            old = dict(stored)
         # Pangolin allows one resource for a host, and a move back and forth must not leave two.
         differences = resource.list_differences(old, new)
         return values.build_diff_response(differences, stable=resource.HOST, delete_first=True)
@@ -109,9 +115,13 @@ class PangolinProvider(sdk.Provider):
         known = {**given, **state}
         asked = inputs.decode(known)
         unchanged = sdk.ReadResponse(request.resource_id, request.properties, request.inputs)
+        # Only a plan sets `OBJECT`. Nothing else would find the edits of a resource without it.
+        leaves_edits = resource.OBJECT in state and not self._finds_edits
         try:
             live = await self._run_in_thread(
-                lambda link: operations.read_for_engine(link, number, asked, state)
+                lambda link: operations.read_for_engine(
+                    link, number, None if leaves_edits else asked, state
+                )
             )
         except (RejectedError, NoRouteError) as error:
             if not state:
@@ -132,9 +142,9 @@ class PangolinProvider(sdk.Provider):
             or resource.is_superseded(live.nice_id, state)
         ):
             return sdk.ReadResponse("")
-        if resource.is_taken(live.nice_id, state):
-            # Another stack has taken the resource over. With that stack's marker in this state, a
-            # destroy would delete that stack's host.
+        # If another stack has taken the resource over, its marker must not enter this state, or a
+        # destroy would delete that stack's host.
+        if leaves_edits or resource.is_taken(live.nice_id, state):
             return unchanged
         if state and readback.describe_unknown_access(live, asked):
             # Protection that pic could not read must not enter the state as absent. An unfinished
@@ -142,7 +152,6 @@ class PangolinProvider(sdk.Provider):
             unfinished = resource.build_unfinished_outputs(given or state, before=state)
             return sdk.ReadResponse(request.resource_id, wrap_values(unfinished), request.inputs)
         found = resource.build_live_outputs(live, known)
-        self._before_refresh[request.resource_id] = state
         # No update detaches a policy that Pangolin shares between resources, so the inputs of a
         # resource with such a policy stay as they were declared.
         new_inputs = given if given and live.policy else resource.build_live_inputs(found, given)
