@@ -104,13 +104,13 @@ def _annotations() -> dict[str, str]:
     heads = ("annotation", "values", "effect")
     exceptions: dict[str, list[str]] = {}
     for key in (*annotations.KEYS, *dns_requests.KEYS):
-        if key.unreadable != annotations.HOLDS:
+        if key.unreadable != annotations.KEPT:
             prefix = dns_requests.PREFIX if key in dns_requests.KEYS else ""
             exceptions.setdefault(key.unreadable, []).append(f"`{prefix}{key.name}`")
     return {
         **_grouped(_ANNOTATIONS, heads, rows(annotations.PREFIX, annotations.KEYS)),
         "pihole": _table(heads, rows(dns_requests.PREFIX, dns_requests.KEYS).values()),
-        "holds": annotations.HOLDS,
+        "kept": annotations.KEPT,
         "exceptions": _table(
             ("annotation", "while its value is invalid"),
             ((", ".join(names), effect) for effect, names in exceptions.items()),

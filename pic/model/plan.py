@@ -123,7 +123,7 @@ class LiveResource(HostOrPort):
         return names
 
     @property
-    def held_spec(self) -> Spec:
+    def kept_spec(self) -> Spec:
         """The spec that pic declares to keep this host as it is."""
         return replace(self.spec, targets=tuple(map(_without_crd_defaults, self.spec.targets)))
 

@@ -270,7 +270,7 @@ class _RecordPlanner:
         winner = winner.with_preferred_addresses(
             live_addresses or self._list_remembered_addresses(host)
         )
-        held = winner.addresses is None
+        is_kept = winner.addresses is None
         addresses = tuple(live_addresses) if winner.addresses is None else winner.addresses
         requests = [request.with_preferred_addresses(addresses) for request in requests]
         # Several Ingresses own a record together if they request the same addresses.
@@ -292,7 +292,7 @@ class _RecordPlanner:
             message = f"Pi-hole answers {host} with {shadow}, so pic's record has no effect"
             self._notices.add(winner.ingress, Problem(Reason.RECORD_SHADOWED, message, host))
         for address in addresses:
-            record = winner.with_trusted_proxy(Record(host, address, owners, kept=held))
+            record = winner.with_trusted_proxy(Record(host, address, owners, kept=is_kept))
             if self._may_declare(record, winner.ingress):
                 self._report_doubts(agreeing)
                 yield record

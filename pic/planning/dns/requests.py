@@ -36,7 +36,7 @@ from pic.settings.parse import Settings
 PREFIX = names.DNS_PREFIX
 NAMES = ("register", "hosts", "target-ip", "managed-hosts")
 # What happens to the records of an Ingress whose annotations cannot be read.
-HELD = "existing records stay unchanged, and new records are not created"
+KEPT = "existing records stay unchanged, and new records are not created"
 
 _LOOK_ALIKES = LookAlikes(PREFIX, NAMES, ("pi.hole", "pihole.ingress.k8s.io"))
 _Address = ipaddress.IPv4Address | ipaddress.IPv6Address
@@ -85,7 +85,7 @@ def report_look_alikes(ingress: Ingress, notices: NoticeLog, *, registered: bool
         effect = ""
         if registered and name in _HOSTS_AND_TARGET_IP:
             misspelt.add(name)
-            effect = f" Until it is corrected, {HELD}"
+            effect = f" Until it is corrected, {KEPT}"
         message = (
             f"{key[:MOST_SHOWN]} is not a known annotation; {_format_spelling_hint(name)}{effect}"
         )
@@ -154,7 +154,7 @@ _MISSPELT_PROBLEM = Problem(
 
 # The annotations below the prefix, as the documentation shows them.
 KEYS = (
-    Key("register", "true, false", "true requests DNS records", HELD),
+    Key("register", "true, false", "true requests DNS records", KEPT),
     Key(
         "hosts",
         "host names, separated by commas",
@@ -165,7 +165,7 @@ KEYS = (
         "target-ip",
         "an IPv4 address, optionally a comma and an IPv6 address",
         "replaces `pic:piholeTargetIp`",
-        HELD,
+        KEPT,
     ),
     Key(
         "managed-hosts",
@@ -342,7 +342,7 @@ def _collect_source_requests(
 def _report_unreadable_opt_in(ingress: Ingress, notices: NoticeLog) -> Problem:
     """Report and return that the annotation `register` is neither true nor false."""
     shown = str(ingress.annotations[REGISTER])[:80]
-    message = f"{REGISTER} is {shown!r}, but must be true or false. Until it is corrected, {HELD}"
+    message = f"{REGISTER} is {shown!r}, but must be true or false. Until it is corrected, {KEPT}"
     problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=REGISTER)
     notices.add(ingress, problem)
     return problem
@@ -386,7 +386,7 @@ def _parse_hosts(
         written = _list_requested_names(ingress, statuses)
     except NoAddressError as error:
         message = (
-            f"the route has no hostname of its own, and {error}, so {HELD}. Set spec.hostnames, or"
+            f"the route has no hostname of its own, and {error}, so {KEPT}. Set spec.hostnames, or"
             f" {HOSTS}"
         )
         return (), [RefusedClaim(ingress, "", Problem(Reason.NO_HOSTS, message))]
@@ -507,7 +507,7 @@ def _make_request_from_status(
         status = unread.placeholder
     except NoAddressError as error:
         message = (
-            f"{error}, so {HELD}. To name the address yourself, set {TARGET_IP} or"
+            f"{error}, so {KEPT}. To name the address yourself, set {TARGET_IP} or"
             f" {wording.name_setting('piholeTargetIp')}"
         )
         problem = Problem(Reason.INVALID_TARGET_IP, message)

@@ -336,8 +336,8 @@ class _Mover:
         # Any protection of the other controller is replaced by pic's own annotations.
         if not lost_annotations.find_lost_protections(source, options, found):
             return "an annotation of pic decides who may open the hosts"
-        # pic exposes nothing new if the source is disabled, or has an unreadable value (`holds`).
-        if options.enabled is Switch.OFF or options.holds:
+        # pic exposes nothing new if the source is disabled, or has an unreadable value (`is_kept`).
+        if options.enabled is Switch.OFF or options.is_kept:
             return "one of pic's annotations keeps the hosts from being exposed"
         if source.hosts and all(
             (source.namespace, host) in protected_hosts for host in source.hosts

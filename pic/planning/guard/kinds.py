@@ -1,7 +1,8 @@
 """Defines each kind of change that may need an approval, with the facts of that kind.
 
-No kind has a sentence. `hold_texts` words a change, and `hashed_values` says what its digest
-covers. Changes are compared by identity.
+`hold_texts` words a change, and `hashed_values` says what its digest covers. A few kinds also carry
+text that planning has written for their messages: a `Cause`, or the descriptions of exposed routes.
+Changes are compared by identity.
 """
 
 from collections.abc import Iterable, Mapping, Sequence

@@ -25,7 +25,7 @@ from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.sources.annotations import HOLDS, NO_OPTIONS, PREFIX, IngressOptions
+from pic.planning.sources.annotations import KEPT, NO_OPTIONS, PREFIX, IngressOptions
 from pic.planning.sources.paths import describe_path
 from pic.planning.sources.selection import Selected, check_host_policy, is_solver_path
 from pic.settings.parse import Settings
@@ -430,7 +430,7 @@ class ClaimReader:
             key = f"{PREFIX}subdomain"
             message = (
                 f"{key} needs an Ingress with one host, but this Ingress has {len(by_host)}. Until"
-                f" this is corrected, {HOLDS}"
+                f" this is corrected, {KEPT}"
             )
             problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=key)
             self.notices.add(ingress, problem)

@@ -298,7 +298,7 @@ def make_live_form(live: LiveResource) -> Resource:
         name=live.name,
         owners=live.owners,
         labels=live.labels,
-        spec=live.held_spec,
+        spec=live.kept_spec,
         kept=True,
         adopts=True,
     )

@@ -25,8 +25,8 @@ from pic.planning.sources import access_values
 from pic.planning.sources.foreign import peers
 from pic.planning.sources.keys import (
     ACCESS_AS_CODE,
-    HOLDS,
     IMPLY_SSO,
+    KEPT,
     KEYS,
     LOOK_ALIKES,
     MEMBERS,
@@ -45,8 +45,8 @@ from pic.planning.sources.look_alikes import LookAlike
 
 __all__ = [
     "ACCESS_AS_CODE",
-    "HOLDS",
     "IMPLY_SSO",
+    "KEPT",
     "KEYS",
     "LOOK_ALIKES",
     "MEMBERS",
@@ -112,11 +112,11 @@ class IngressOptions:
 
     Attributes:
         tunnel: With or without a namespace, and several with commas; None if none is named.
-        holds: A value is unreadable, so the hosts of the Ingress stay as they are.
+        is_kept: A value is unreadable, so the hosts of the Ingress stay as they are.
         hosts_unknown: The unreadable value is one that decides the public hosts.
         foreign_protection: Annotations of another controller that protect the hosts, unless one
             of pic's annotations decides who gets in.
-        unusable: The first value for which the hosts stay as they are; None if `holds` is false.
+        unusable: The first value for which the hosts stay as they are; None if `is_kept` is false.
         access: Who gets in. A credential (password, PIN or basic auth) names its Secret.
         require_login: The hosts need a login, which may come from Pangolin's dashboard.
         no_sso: The annotation `sso` is false.
@@ -139,7 +139,7 @@ class IngressOptions:
     block_access: bool = False
     path_regex: bool = False
     scheme: str | None = None
-    holds: bool = False
+    is_kept: bool = False
     hosts_unknown: bool = False
     foreign_protection: tuple[Misplaced, ...] = ()
     access: Access = NO_ACCESS
@@ -329,20 +329,18 @@ def with_misplaced_keys(
 ) -> IngressOptions:
     """Return `options` with the error that annotations for protection are in the wrong place.
 
-    The error keeps the source's live hosts as they are and its new hosts unexposed (`holds`).
+    The error keeps the source's live hosts as they are and its new hosts unexposed (`is_kept`).
     `keys` are the misplaced annotations, and `place` says where they belong, such as "in
     metadata.annotations".
     """
     shown = tuple(keys[:MOST_KEYS])
-    message = (
-        f"pic does not read {', '.join(map(str, shown))}. Write it {place}. Until then {HOLDS}"
-    )
+    message = f"pic does not read {', '.join(map(str, shown))}. Write it {place}. Until then {KEPT}"
     problem = Problem(Reason.UNKNOWN_ANNOTATION, message, misplaced=shown)
     problems = (*options.problems, problem)
     meant = {LOOK_ALIKES.resolve_key(misplaced.key) for misplaced in keys}
     return replace(
         options,
-        holds=True,
+        is_kept=True,
         unusable=options.unusable or problem,
         problems=problems,
         credential_unreadable=options.credential_unreadable
@@ -396,7 +394,7 @@ class _Reader:
     def parse_options(self, namespace: str, inherited: Access) -> IngressOptions:
         """Return the options of all of pic's annotations on the source, with the problems found.
 
-        If a value is unreadable, the result has `holds` set, and the source's hosts stay as they
+        If a value is unreadable, the result has `is_kept` set, and the source's hosts stay as they
         are. `namespace` is the source's, and `inherited` is the access that a route's Gateway asks
         for.
         """
@@ -427,7 +425,7 @@ class _Reader:
             options,
             unclear=unclear,
             sso_by_mistake=options.sso and not self.means_sso(options.access, unclear),
-            holds=bool(self.unreadable),
+            is_kept=bool(self.unreadable),
             hosts_unknown=bool(name_errors),
             credential_unreadable=not _CREDENTIAL_OR_PRIVATE_KEYS.isdisjoint(self.unreadable),
             protection_unreadable=not RESTRICTING.isdisjoint(self.unreadable),
@@ -480,17 +478,17 @@ class _Reader:
                 hint = f"did you mean {PREFIX}{near}?"
             message = f"{PREFIX}{name} is not a known annotation; {hint}"
             if resembles_protection(f"{PREFIX}{name}", self.values.get(name)):
-                problem = Problem(Reason.UNKNOWN_ANNOTATION, f"{message} Until then {HOLDS}")
+                problem = Problem(Reason.UNKNOWN_ANNOTATION, f"{message} Until then {KEPT}")
                 self.unreadable[name] = problem
             else:
                 problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
             self.problems.append(problem)
 
-    def report_invalid_value(self, name: str, allowed: str, effect: str = HOLDS) -> None:
+    def report_invalid_value(self, name: str, allowed: str, effect: str = KEPT) -> None:
         """Record the problem that the annotation `name` has an unusable value.
 
         `allowed` says what the value must be, and `effect` what pic does until it is corrected. The
-        default, `HOLDS`, says that the source's hosts stay as they are. To bring that about, the
+        default, `KEPT`, says that the source's hosts stay as they are. To bring that about, the
         problem then also goes into `self.unreadable`.
         """
         value = self.values[name]
@@ -507,7 +505,7 @@ class _Reader:
         problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=f"{PREFIX}{name}")
         self.problems.append(problem)
         self.invalid.add(name)
-        if effect is HOLDS:
+        if effect is KEPT:
             self.unreadable[name] = problem
 
     def parse_protection(self, name: str, effect: str) -> bool:
@@ -639,7 +637,7 @@ class _Reader:
         return too_long
 
     def parse_switch(
-        self, name: str, effect: str = HOLDS, *, null: Switch = Switch.ABSENT
+        self, name: str, effect: str = KEPT, *, null: Switch = Switch.ABSENT
     ) -> Switch:
         """Parse a yes-or-no annotation, and report an unreadable value."""
         state = parse_switch(self.values, name, null=null)
@@ -706,7 +704,7 @@ def _describe_look_alike(alike: LookAlike) -> str:
     if alike.is_label:
         message = f"{key} is a label. Write it as the annotation {right_key}."
     if _is_risky_typo(alike):
-        return f"{message} Until then {HOLDS}"
+        return f"{message} Until then {KEPT}"
     if alike.name not in PROTECTING or not _may_mean_on(alike):
         return f"{message} Until then pic does not apply it" if lacks_prefix else message
     effect = _EFFECTS[alike.name]

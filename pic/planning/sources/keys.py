@@ -10,7 +10,7 @@ from pic.planning.sources.look_alikes import LookAlikes, is_one_edit, simplify_n
 
 PREFIX = "pangolin.ingress.k8s.io/"
 # What an unreadable value does to the hosts of its Ingress, as messages and documentation say it.
-HOLDS = "existing hosts change only to gain protection, and new hosts are not exposed"
+KEPT = "existing hosts change only to gain protection, and new hosts are not exposed"
 REQUIRE_LOGIN = "require-login"
 
 
@@ -28,7 +28,7 @@ class Key:
     name: str
     values: str
     meaning: str
-    unreadable: str = HOLDS
+    unreadable: str = KEPT
 
 
 _ACCESS_KEYS = (

@@ -77,9 +77,9 @@ class PangolinHost(LiveResource):
         return self.members.drop_departed_users(names) if self.members else names
 
     @property
-    def held_spec(self) -> Spec:
+    def kept_spec(self) -> Spec:
         """The spec that keeps the host as it is, but without the users who have left."""
-        spec = super(PangolinHost, self).held_spec
+        spec = super(PangolinHost, self).kept_spec
         if not spec.access.users:
             return spec
         users = self.drop_departed_users(spec.access.users)

@@ -125,7 +125,7 @@ class OptIns:
             (route for route in served.routes if _is_meant_for(route, proxy)), served.routes[0]
         )
         options = self._options(route)
-        has_unreadable_annotation = options.holds or options.protection_unreadable
+        has_unreadable_annotation = options.is_kept or options.protection_unreadable
         if has_unreadable_annotation or options.enabled in (Switch.OFF, Switch.UNREADABLE):
             return False
         # Another class or Gateway says that the route is meant for other visitors.

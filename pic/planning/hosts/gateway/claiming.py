@@ -1,7 +1,7 @@
 """Finds the hosts that HTTPRoutes claim.
 
 An attached route claims its hosts as an Ingress does. A detached route, which no listener admits,
-claims no new host. But it holds its live hosts: only its own spec, or its deletion, removes a host.
+claims no new host. But it keeps its live hosts: only its own spec, or its deletion, removes a host.
 """
 
 from collections import defaultdict

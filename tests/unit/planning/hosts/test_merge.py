@@ -23,7 +23,7 @@ TARGETS = (Backend("a", 80, "http", "^/a(/|$)", "regex", 106), Backend("b", 80, 
 def held(*owned: str, spec: Spec = SPEC) -> Spec:
     return OperatorObject(
         "prod", "x", "u", host="app.example.com", spec=spec, owned=frozenset(owned)
-    ).held_spec
+    ).kept_spec
 
 
 def test_without_managed_fields_everything_except_defaults_is_held() -> None:
@@ -37,7 +37,7 @@ def test_without_managed_fields_everything_except_defaults_is_held() -> None:
         http=HttpConfig("example.com", "app", sso=True, block_access=False),
         targets=TARGETS,
     )
-    assert unknown.held_spec == expected
+    assert unknown.kept_spec == expected
     assert held() == expected
 
 

@@ -88,32 +88,32 @@ def test_every_annotation_is_read() -> None:
 @pytest.mark.parametrize(
     ("name", "value", "expected"),
     [
-        ("enabled", "maybe", IngressOptions(enabled=Switch.UNREADABLE, holds=True)),
-        ("tunnel-name", "", IngressOptions(holds=True)),
-        ("domain-name", "com", IngressOptions(holds=True, hosts_unknown=True)),
-        ("subdomain", "*", IngressOptions(holds=True, hosts_unknown=True)),
+        ("enabled", "maybe", IngressOptions(enabled=Switch.UNREADABLE, is_kept=True)),
+        ("tunnel-name", "", IngressOptions(is_kept=True)),
+        ("domain-name", "com", IngressOptions(is_kept=True, hosts_unknown=True)),
+        ("subdomain", "*", IngressOptions(is_kept=True, hosts_unknown=True)),
         ("sso", "maybe", IngressOptions(sso=True)),
         ("block-access", "maybe", IngressOptions(block_access=True)),
-        ("path-regex", "maybe", IngressOptions(holds=True)),
-        ("backend-scheme", "tcp", IngressOptions(holds=True)),
-        ("sso-roles", " , ", IngressOptions(sso=True, holds=True)),
-        ("sso-users", "a\x00b", IngressOptions(sso=True, holds=True)),
-        ("whitelist-emails", "a@example.com, b", IngressOptions(holds=True)),
-        ("rules", "- open ip 10.0.0.1", IngressOptions(holds=True)),
-        ("host-header", "a b", IngressOptions(holds=True)),
-        ("tls-server-name", "", IngressOptions(holds=True)),
+        ("path-regex", "maybe", IngressOptions(is_kept=True)),
+        ("backend-scheme", "tcp", IngressOptions(is_kept=True)),
+        ("sso-roles", " , ", IngressOptions(sso=True, is_kept=True)),
+        ("sso-users", "a\x00b", IngressOptions(sso=True, is_kept=True)),
+        ("whitelist-emails", "a@example.com, b", IngressOptions(is_kept=True)),
+        ("rules", "- open ip 10.0.0.1", IngressOptions(is_kept=True)),
+        ("host-header", "a b", IngressOptions(is_kept=True)),
+        ("tls-server-name", "", IngressOptions(is_kept=True)),
         (
             "sticky-session",
             "maybe",
-            IngressOptions(access=Access(pass_through=passing(sticky_session=False)), holds=True),
+            IngressOptions(access=Access(pass_through=passing(sticky_session=False)), is_kept=True),
         ),
-        ("health-check-path", "up", IngressOptions(holds=True)),
-        ("health-check-interval", "0", IngressOptions(holds=True)),
-        ("health-check-port", "65536", IngressOptions(holds=True)),
-        ("rewrite-path", "app", IngressOptions(holds=True)),
-        ("rewrite-path", "/a`b", IngressOptions(holds=True)),
-        ("rewrite-type", "prefix", IngressOptions(holds=True)),
-        ("rewrite-type", "suffix", IngressOptions(holds=True)),
+        ("health-check-path", "up", IngressOptions(is_kept=True)),
+        ("health-check-interval", "0", IngressOptions(is_kept=True)),
+        ("health-check-port", "65536", IngressOptions(is_kept=True)),
+        ("rewrite-path", "app", IngressOptions(is_kept=True)),
+        ("rewrite-path", "/a`b", IngressOptions(is_kept=True)),
+        ("rewrite-type", "prefix", IngressOptions(is_kept=True)),
+        ("rewrite-type", "suffix", IngressOptions(is_kept=True)),
     ],
 )
 def test_an_unreadable_value_protects_or_holds_and_is_reported(
@@ -130,7 +130,7 @@ def test_a_null_and_a_look_alike_of_what_says_who_may_pass_hold(name: str) -> No
     null = read({f"{PREFIX}{name}": None})
     alike = read({f"pangolin.io/{name}": "anything"})
 
-    assert (null.holds, alike.holds) == (True, True)
+    assert (null.is_kept, alike.is_kept) == (True, True)
     assert [it.reason for it in alike.problems] == [Reason.UNKNOWN_ANNOTATION]
     assert says(alike.problems[0].message, f"pangolin.io/{name}")
 
@@ -138,7 +138,7 @@ def test_a_null_and_a_look_alike_of_what_says_who_may_pass_hold(name: str) -> No
 def test_named_members_require_a_login_whatever_sso_says() -> None:
     options = read({f"{PREFIX}sso": "false", f"{PREFIX}sso-roles": "Devs"})
 
-    assert (options.sso, options.holds) == (True, False)
+    assert (options.sso, options.is_kept) == (True, False)
     assert says(sentences(options.problems), f"{PREFIX}sso", "false", "sso-roles")
 
 

@@ -40,4 +40,4 @@ def test_only_what_keeps_strangers_out_or_a_plain_no_replaces_a_login(ours, is_e
 def test_a_slip_in_who_may_log_in_asks_a_live_host_for_a_login(name):
     options = annotations.read({f"{PREFIX}{name}": "Dev"})
 
-    assert (options.sso, options.holds) == (True, True)
+    assert (options.sso, options.is_kept) == (True, True)

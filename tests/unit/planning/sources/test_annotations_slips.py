@@ -6,7 +6,7 @@ import pytest
 
 from dev.gateway_api.objects import gateway, route
 from pic.model.notices import Reason
-from pic.planning.sources.annotations import HOLDS, PREFIX
+from pic.planning.sources.annotations import KEPT, PREFIX
 from pic.run import plan_steps
 from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
@@ -25,7 +25,7 @@ def assert_holds(source):
 
     assert [(it.host, it.kept) for it in planned.resources] == [(OLD, True)]
     [notice] = [it for it in planned.notices if it.reason is Reason.UNKNOWN_ANNOTATION]
-    assert notice.message.endswith(HOLDS)
+    assert notice.message.endswith(KEPT)
     return notice.message
 
 

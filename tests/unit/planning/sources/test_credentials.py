@@ -67,7 +67,7 @@ def test_a_secret_that_was_not_read_counts_as_unchanged(name, secrets, stamp):
 def test_a_slip_in_a_credential_or_the_visibility_holds(key, value, holds):
     options = annotations.read({key: value})
 
-    assert (options.holds, options.credential_unreadable) == (holds, holds)
+    assert (options.is_kept, options.credential_unreadable) == (holds, holds)
     assert annotations.asks_for_protection(key, value) == holds
 
 
