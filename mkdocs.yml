@@ -51,6 +51,8 @@ nav:
       - upgrading.md
   - Reference:
       - annotations.md
+      - access-reference.md
+      - approvals.md
       - settings.md
       - commands.md
       - notices.md

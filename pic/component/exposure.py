@@ -198,8 +198,8 @@ class Exposure(pulumi.ComponentResource):
                 namespace name patterns, where * and ? match, as a list or separated by commas.
             auto_approve: With explicit, pic deploys what a new or changed annotation asks for, such
                 as a further user, without approval. It still holds a change if a protection is
-                merely missing. See held-changes.md#deploy-deliberate-edits-without-approval.
-                Allowed: none or explicit.
+                merely missing. See approvals.md#deploy-deliberate-edits-without-approval. Allowed:
+                none or explicit.
             max_weakened: The number of hosts that may lose protection, such as their login, in one
                 run without approval. The default is 0. If tenants is one, the default is the limit
                 on removals, which is normally 5 hosts or 20 percent.

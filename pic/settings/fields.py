@@ -350,7 +350,7 @@ class Settings:
         Values(make_enum_reader(AutoApprove), "none or explicit"),
         "With explicit, pic deploys what a new or changed annotation asks for, such as a further"
         " user, without approval. It still holds a change if a protection is merely missing. See"
-        " held-changes.md#deploy-deliberate-edits-without-approval.",
+        " approvals.md#deploy-deliberate-edits-without-approval.",
     )
     max_weakened: int | None = setting(
         None,

@@ -46,9 +46,9 @@ class OperatorObject(LiveResource):
             yield FieldChange(field_paths.OWNER_REFERENCES, live_owners, planned_owners)
 
     @property
-    def held_spec(self) -> Spec:
+    def kept_spec(self) -> Spec:
         """The live fields that pic owns. To declare the others would make pic their owner."""
-        spec = super(OperatorObject, self).held_spec
+        spec = super(OperatorObject, self).kept_spec
         owned = self.owned
         http = spec.http
         # A tenant may have written another namespace's host into it. pic never declares that host.

@@ -42,4 +42,6 @@ def test_the_permissions_name_all_that_pic_lists_and_all_that_the_manifests_gran
 
 @pytest.mark.parametrize("name", [it for it in annotations.ACCESS_AS_CODE if it not in PASSED_ON])
 def test_a_guide_explains_every_annotation_that_pic_interprets(name: str) -> None:
-    assert re.search(f"[`/]{name}[`:]", page("access.md") + page("routing.md"))
+    guides = ("access.md", "access-reference.md", "routing.md")
+
+    assert re.search(f"[`/]{name}[`:]", "".join(map(page, guides)))

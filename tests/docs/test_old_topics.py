@@ -18,6 +18,12 @@ ChangeWaits HostsDropped HostsHeld HostsRefused RunsSlow Memory ProtectionNotInF
 ProtectionUnverified HostsInError
 """
 PLACES = {
+    "access#an-unknown-user-or-role": "## An unknown user or role",
+    "access#changes-in-the-dashboard": "## Changes in the dashboard",
+    "access#if-an-annotation-is-wrong": "## If an annotation is wrong",
+    "access#other-ways-to-log-in": "## Other ways to log in",
+    "access#private-hosts": "## Private hosts",
+    "access#rules": "## Rules",
     "admission": "## Admission",
     "adoption": "## From the Go controller",
     "automation": "## Deploy from Python with the Automation API",
@@ -26,6 +32,12 @@ PLACES = {
     "docs/permissions.md": "# Permissions",
     "docs/pihole.md#which-records-belong-to-pic": "## Which records belong to pic",
     "docs/ports.md": "## Open a port",
+    "held-changes#closed-hosts": "## Closed hosts",
+    "held-changes#deploy-deliberate-edits-without-approval": "## Deploy deliberate edits",
+    "held-changes#refusals": "## Refusals",
+    "held-changes#rename-a-host": "## Rename a host",
+    "held-changes#the-limit-on-removals": "## The limit on removals",
+    "held-changes#who-owns-a-host": "## Who owns a host",
     "lost-state": "## A lost state",
     "lost-state#a-damaged-state": "## A lost state",
     "migrating#upgrade": "## Upgrade",

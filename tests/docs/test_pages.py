@@ -63,7 +63,7 @@ def test_refusals_held_changes_and_locks_have_pages_of_their_own() -> None:
     first = {code: pages.list_exit_code_pages(code)[0] for code in (3, 4, 8)}
 
     assert first == {
-        3: pages.format_address("held-changes#refusals"),
+        3: pages.format_address("approvals#refusals"),
         4: pages.format_address("troubleshooting#locked"),
         8: pages.format_address("held-changes#what-pic-holds"),
     }

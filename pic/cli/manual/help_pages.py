@@ -37,6 +37,8 @@ NAVIGATION: Mapping[str, Sequence[str]] = {
     ),
     "Reference": (
         "annotations",
+        "access-reference",
+        "approvals",
         "settings",
         "commands",
         "notices",

@@ -24,7 +24,7 @@ SHORT_NAMES: Mapping[str, str] = {
 }
 MOVED: Mapping[str, str] = {
     "access#how-requests-are-forwarded": "routing#paths",
-    "access#what-needs-an-acknowledgement": "held-changes#what-pic-holds",
+    "access#what-needs-an-acknowledgement": "approvals",
     "add-a-login": "access#add-a-login",
     "add-a-password": "access#add-a-password",
     "admission": "shared-clusters#admission",
@@ -80,7 +80,6 @@ MOVED: Mapping[str, str] = {
     "safety#held-changes": "held-changes",
     "safety#moving-a-host-to-another-namespace": "shared-clusters#move-a-host-to-another-namespace",
     "safety#several-stacks": "shared-clusters#who-owns-a-host",
-    "safety#the-limit-on-removals": "held-changes#what-pic-holds",
     "take-over-a-host": "migrating#take-over-a-host",
     "tutorial-operator": "operator#try-it",
     "ways-to-run": "concepts#ways-to-run",

@@ -3,7 +3,7 @@
 The register has the annotations with which each host's access was last deployed. A widening is
 explicit if an owner's Ingress or route has since added, changed or restored the annotation that
 asks for it, and nothing else may have caused it. So is the arrival of an invited member. Any other
-widening gets an objection, which its hold shows. docs/held-changes.md has the table.
+widening gets an objection, which its hold shows. docs/approvals.md has the table.
 """
 
 from collections.abc import Collection, Mapping, Sequence

@@ -8,7 +8,7 @@ from pic.model.notices import Ignored, Reason, Verdict
 
 # Where a code has more to explain than its row in the table of exit codes.
 _MORE: Mapping[int, str] = {
-    RefusedError.exit_code: "held-changes#refusals",
+    RefusedError.exit_code: "approvals#refusals",
     LockedError.exit_code: "troubleshooting#locked",
     HELD: "held-changes#what-pic-holds",
 }

@@ -30,7 +30,7 @@ def test_a_refusal_leads_to_the_page_on_refusals(
 
     assert code == 3
     refusals, exit_code = err.splitlines()[-2:]
-    assert refusals.endswith(pages.format_address("held-changes#refusals"))
+    assert refusals.endswith(pages.format_address("approvals#refusals"))
     assert says(exit_code, 3, page_of(3))
 
 

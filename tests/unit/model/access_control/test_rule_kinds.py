@@ -73,7 +73,7 @@ def test_an_older_pangolin_gets_no_host_with_a_newer_kind(tmp_path, kind):
 def test_the_manual_has_each_kind_and_its_first_version(kind):
     versions = (DOCS / "pangolin-api.md").read_text()
 
-    assert f"\n| `{kind.name}` |" in (DOCS / "access.md").read_text()
+    assert f"\n| `{kind.name}` |" in (DOCS / "access-reference.md").read_text()
     assert re.findall(rf"the rule `{kind.name}` \| ([\d.]+)", versions) == [
         *filter(None, [kind.first_version])
     ]
