@@ -248,7 +248,7 @@ class _Engine(Engine):
 class _Provider:
     """The provider of a plugin, with plain values and without its pauses."""
 
-    def __init__(self, program, environment, configuration, operation):
+    def __init__(self, program, environment, configuration, operation="up"):
         connector = plugin.make_connector
 
         def without_pauses(environment):

@@ -187,7 +187,7 @@ def test_without_the_flag_the_exit_code_stays_and_each_report_has_the_text(host)
     host.deploy(**ROLE)
     host.apply(sso_roles="Opps")
     notices = json.loads(host.ask("diff", "--output", "json").out)["notices"]
-    (message,) = (notice["message"] for notice in notices if "no longer" in notice["message"])
+    (message,) = (notice["message"] for notice in notices if " loses " in notice["message"])
 
     reports = [host.ask("diff", "--output", form).out for form in ("text", "markdown")]
     run = host.lab.up("--log-only")
