@@ -70,6 +70,7 @@ def test_an_interrupted_program_ends_by_itself(public):
 
 
 @pytest.mark.weekly
+@pytest.mark.weekly
 def test_an_interrupted_program_with_a_component_ends_by_itself(plane, tools):
     with open_project(plane, tools, ["pangolin-api"]) as project:
         project.write(f'expose(ingresses=[ingress("web", *{WORDS}, login=True)])')
