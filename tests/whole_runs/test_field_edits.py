@@ -6,6 +6,7 @@ from pic.model.resource_types import PUBLIC_TYPE
 from pic.targets.pangolin_api.provider.resource import SCHEMA
 from tests.histories import objects
 from tests.support.field_edits import DOOR, EDITS, PORT_POLICY, list_right_outcomes, make_edits
+from tests.support.narrowing import HOST, UNRELATED_MISTAKE, new_host
 from tests.support.rebuilding import new_lab
 
 # pic's notes to its provider, which Pangolin never sees.
@@ -76,3 +77,20 @@ def test_the_plan_names_each_edit_and_the_run_repairs_or_holds_it():
         assert {words[host] for host in result.held} == EDITS.keys() - repaired
         assert judge_edits() == list_right_outcomes(EDITS)
         assert lab.up("--full").report["changed"] == {}
+
+
+def test_a_kept_host_keeps_its_visitors_and_its_edited_backends():
+    with new_host() as host:
+        host.deploy(sso_roles="Ops")
+        host.deploy(sso_roles="Ops", **UNRELATED_MISTAKE)
+        store, number = host.server.store, host.lab.ids[HOST]
+        for word in ("whole-priority", "backend-parked"):
+            EDITS[word].edit(store, store.resources[number])
+        host.site.pause(hours=25)
+
+        plan = json.loads(host.ask("diff", "--output", "json").out)
+        host.lab.up("--full")
+
+        assert plan["updated"] == []
+        assert store.targets_of(number)[0]["priority"] == 999
+        assert host.admitted == {"ops"}

@@ -79,7 +79,7 @@ class PangolinHost(LiveResource):
     @property
     def kept_spec(self) -> Spec:
         """The spec that keeps the host as it is, but without the users who have left."""
-        spec = super(PangolinHost, self).kept_spec
+        spec = self.spec
         if not spec.access.users:
             return spec
         users = self.drop_departed_users(spec.access.users)
