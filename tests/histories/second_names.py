@@ -34,6 +34,8 @@ class SecondNames:
         self._relying = set()
         # Whether anything has happened so far for which a new host may wait.
         self._has_had_cause = False
+        # By host: what each unfinished run may have registered, even if it has created nothing.
+        self._registered = {host: [] for host in WORDS}
 
     def paused(self, hours):
         if hours >= 30 * 24:
@@ -154,10 +156,14 @@ class SecondNames:
                     f"{sight} beside {other}",
                 )
                 referee.report(9, host, [found])
+            doors = [ask.door for ask in case.asks]
+            is_edited = any(earlier != doors for earlier in self._registered[host])
+            if doors and not is_done:
+                self._registered[host].append(doors)
             if (
                 is_done
                 and "weakened" in held
-                and not (case.record.was_served or self._has_had_cause)
+                and not (case.record.was_served or self._has_had_cause or is_edited)
             ):
                 referee.report(9, host, [("a second name waits without a cause", f"{case.asks}")])
             self._waiting.pop(host, None)

@@ -1375,24 +1375,9 @@ def test_a_host_that_cannot_change_its_gateway_is_not_called_unexposed():
     assert "a.example.com stays as it is, because HTTPRoute red/a" in "\n".join(world.trace)
 
 
-# An open fault: while a change of its login method is held, a host without a resource is created
-# with the method that the register remembers, although no annotation asks for that any more.
-WITH_A_REMEMBERED_LOGIN = (
-    "a host may keep its whitelist although its namespace became ephemeral",
-    "a hold deploys the login that a killed run has registered",
-)
-
-
-@pytest.mark.parametrize("name", [name for name in FOUND if name not in WITH_A_REMEMBERED_LOGIN])
+@pytest.mark.parametrize("name", FOUND)
 def test_a_history_that_broke_an_invariant_breaks_none(name):
     assert [str(it) for it in replaying.replay(FOUND[name]).violations] == []
-
-
-@pytest.mark.parametrize("name", WITH_A_REMEMBERED_LOGIN)
-def test_a_remembered_login_still_breaks_the_rule_of_present_annotations_and_no_other(name):
-    violations = replaying.replay(FOUND[name]).violations
-
-    assert [violation.invariant for violation in violations] == [12]
 
 
 def test_the_password_of_a_renamed_host_is_read_back_under_the_name_that_it_has():

@@ -346,7 +346,9 @@ def _make_widening_hold(
     drops_credential = bool(policy.credentials.keys() - in_force.credentials.keys())
     ends_itself = drops_credential and not find_widenings_to_approve(in_force, wanted)
     can_be_written = policy.private == in_force.private and not find_widenings(allowed, in_force)
-    if can_be_written and not ends_itself:
+    # Without a resource nobody gets in now, so a way in that only the register has must not open.
+    opens_from_memory = live is None and bool(find_widenings(wanted, in_force))
+    if can_be_written and not ends_itself and not opens_from_memory:
         return Hold(declared)
     # pic cannot write an access that is as narrow as the allowed one, so it withholds the host.
     if policy.emails == ():
