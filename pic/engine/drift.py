@@ -227,11 +227,10 @@ def _compare_declared_objects(
             expectations = [
                 ExpectedAccess(
                     declared.policy, requires_login, outdated=overwritten, is_deployed=True
-                )
+                ),
+                # The register leaves out the edits that a refresh or a held removal has stored.
+                *_read_register(live, memory),
             ]
-            if entry and entry.marks:
-                # A held removal declares the host with its edits, which the register leaves out.
-                expectations += _read_register(live, memory)
             changed = DriftedObject(host, resource.key, DriftKind.CHANGED, tuple(fields))
             if (checked := _with_gaps(changed, live, expectations)).fields:
                 yield checked

@@ -128,6 +128,20 @@ def test_a_protection_that_arrives_after_the_plan_survives_and_is_then_held(publ
     assert {word: public.reach(word, "/a") for word in edits} == protected
 
 
+def test_drift_finds_a_removed_login_that_a_refresh_has_stored(public):
+    stage = public.stage
+    stage.ingress("www", "www", annotations={PREFIX + "sso": "true"})
+    assert stage.up().code == 0
+    [row] = public.pangolin.store.resources.values()
+    row["sso"] = False
+
+    assert stage.pulumi("refresh", "--yes", "--skip-preview", **RUN_PROGRAM).code == 0
+
+    assert stage.drift(code=7) == [("www", "access in force", "login", "public")]
+    assert stage.up(**RUN_PROGRAM).code == 0
+    assert stage.drift() == []
+
+
 @pytest.mark.parametrize("way", ["component", weekly("package"), weekly("automation")])
 def test_a_users_program_that_refreshes_repairs_an_edit_that_no_list_shows(plane, tools, way):
     with open_project(plane, tools, ("pangolin-api",)) as project:
