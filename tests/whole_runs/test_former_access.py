@@ -138,3 +138,23 @@ def test_a_recreated_host_has_the_denials_of_the_dashboard_and_not_its_allow(hos
     host.run_job()
 
     assert {"office", "stranger"}.isdisjoint(host.admitted)
+
+
+@pytest.mark.parametrize(
+    ("former", "admitted_meanwhile"),
+    [({"whitelist_emails": "eve@example.org"}, set()), (DEVS_ONLY, {"dev"})],
+    ids=["other login", "narrower login"],
+)
+def test_a_returning_host_gets_no_way_in_that_only_the_register_has(
+    host, former, admitted_meanwhile
+):
+    del host.lab.settings["autoApprove"]
+    host.deploy(**former)
+    host.site.delete("Ingress", "red", "a")
+    host.lab.up()
+
+    held = host.deploy(**BOTH)
+    assert (held.code, host.admitted) == (8, admitted_meanwhile)
+
+    host.lab.up("--acknowledge", digest(held, HOST))
+    assert host.admitted == {"dev", "ops"}
