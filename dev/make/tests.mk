@@ -8,7 +8,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
   tests/engine/test_component.py tests/engine/test_job_account.py --ignore-glob '*/test_*_safety.py'
 
 ci: export PIC_NEEDS_PROGRAMS = 1
-ci: setup ## Runs lint, docs-site, test-stranger and test-all, without coverage, test-newest and the weekly tests
+ci: setup ## Runs lint, docs-site and test-all, without coverage, test-newest and the weekly tests
 	@$(MAKE) --no-print-directory ci-start
 	@$(MAKE) --no-print-directory test
 	@$(MAKE) --no-print-directory ci-rest
@@ -18,7 +18,6 @@ ci-start: setup ## Runs the steps of ci before make test
 	@$(MAKE) --no-print-directory --jobs 3 engine lint servers docs-site
 
 ci-rest: ## Runs the steps of ci after make test
-	@$(MAKE) --no-print-directory test-stranger
 	@$(MAKE) --no-print-directory test-all PYTHON_STEP=test-rest WEEKLY=no
 
 test-all: toolchain servers ## Runs test-python with coverage, and the tests on the real engine; needs Linux and Go

@@ -1,5 +1,7 @@
 """Tests the adoption of objects of the Go controller and of an earlier stack."""
 
+import pytest
+
 from pic.model.names import STACK_LABEL
 from pic.settings.stack_file import StackFile
 from pic.targets.operator import managed_fields
@@ -8,6 +10,8 @@ from tests.engine.go_controller import FINALIZER, NOTE, create_go_object
 from tests.engine.managed_fields import MANAGED_FIELDS
 from tests.engine.stage import Object, Stage
 from tests.support.facts import mention_each
+
+pytestmark = pytest.mark.weekly
 
 LABELS = ("name", "namespace", "stack", "stack-id", "uid")
 OWNERS = {

@@ -2,12 +2,16 @@
 
 import json
 
+import pytest
+
 from dev.harness.workspace import ROOT
 from dev.pangolin_api import Pangolin
 from pic.planning.sources.annotations import PREFIX
 from pic.report.plans.engine_plan import PLANNED
 from tests.engine.published import public_stage
 from tests.support.facts import mentions
+
+pytestmark = pytest.mark.weekly
 
 EXAMPLE = ROOT / "examples" / "automation" / "deploy.py"
 

@@ -22,7 +22,8 @@ from tests.engine.servers import Backend
 from tests.engine.stage import SECONDS, Stage
 from tests.support.facts import mentions
 from tests.support.waiting import until
-from tests.support.weekly import weekly
+
+pytestmark = pytest.mark.weekly
 
 UP = ("up", "--yes", "--skip-preview")
 
@@ -100,7 +101,7 @@ LOSERS = {pic: [(pic, 4, is_pic), (pulumi, 1, is_engine)], pulumi: [(pic, 4, is_
 
 @pytest.mark.parametrize(
     ("backend", "holder"),
-    [("file", pic), ("s3", pulumi), weekly("postgres", pulumi)],
+    [("file", pic), ("s3", pulumi), ("postgres", pulumi)],
     indirect=["backend"],
 )
 def test_a_backend_keeps_the_state_the_lock_and_the_history(backend_stage, backend, holder):

@@ -16,6 +16,8 @@ from tests.engine.stage import Cluster
 from tests.support.admin_api import api_of
 from tests.support.facts import mentions
 
+pytestmark = pytest.mark.weekly
+
 WEB = 'web = ingress("web", "www", "api", login=True)'
 EXPOSE = "expose(ingresses=[web])"
 BOTH = {"www": "login", "api": "login"}
@@ -200,7 +202,6 @@ def test_an_unknown_value_previews_no_deletion(untouched, program):
     assert {(op, name) for op, name in ours if op != "update" or ".example" in name} == set()
 
 
-@pytest.mark.weekly
 def test_a_new_parent_and_a_new_name_need_the_alias(plane, tools):
     def program(name, *options):
         return f"""
@@ -233,7 +234,6 @@ def test_a_new_parent_and_a_new_name_need_the_alias(plane, tools):
         assert changes(project.preview()) == []
 
 
-@pytest.mark.weekly
 def test_protect_keeps_the_component_but_lets_a_host_go(plane, tools):
     protected = "expose(ingresses=[web], opts=ResourceOptions(protect=True))"
     fewer = WEB.replace(', "api"', "")
@@ -262,7 +262,6 @@ def test_protect_keeps_the_component_but_lets_a_host_go(plane, tools):
         assert (project.published, project.records, project.register) == ({}, [], [])
 
 
-@pytest.mark.weekly
 def test_hosts_tells_only_what_a_run_has_deployed(plane, tools):
     with open_project(plane, tools, ("pangolin-api", "pihole")) as project:
         deploy(project, 'web = ingress("web", "www")', EXPOSE)

@@ -1,7 +1,11 @@
 """The verbs of pic in a user's own project, on the state that the real engine has written."""
 
+import pytest
+
 from tests.engine.component_project import open_project
 from tests.support.facts import mentions
+
+pytestmark = pytest.mark.weekly
 
 PROGRAM = """
 ingress("theirs", "hidden")

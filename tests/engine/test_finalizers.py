@@ -14,6 +14,8 @@ from tests.engine.stage import Object, Stage
 from tests.support.facts import mentions
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.weekly
+
 FINALIZER = "tunnel.pangolin.io/finalizer"
 
 

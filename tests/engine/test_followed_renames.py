@@ -1,8 +1,12 @@
 """Follows a rename in the dashboard on the real engine, which must never delete the resource."""
 
+import pytest
+
 from dev.pangolin_api import Fault
 from tests.engine.stage import open_stage
 from tests.support.pangolin_server import serve
+
+pytestmark = pytest.mark.weekly
 
 WITHOUT_REFRESH = ("up", "--yes", "--skip-preview", "--refresh=false", "--continue-on-error")
 

@@ -2,8 +2,12 @@
 
 import re
 
+import pytest
+
 from pic.planning.hosts.precedence import FINISH
 from tests.engine.stage import Stage
+
+pytestmark = pytest.mark.weekly
 
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
 

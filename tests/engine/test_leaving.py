@@ -8,7 +8,8 @@ from tests.engine.published import PublicStage, public_stage
 from tests.engine.watcher import watching
 from tests.support.pangolin_server import serve
 from tests.support.waiting import until
-from tests.support.weekly import weekly
+
+pytestmark = pytest.mark.weekly
 
 SSO = {"pangolin.ingress.k8s.io/sso": "true"}
 
@@ -29,7 +30,7 @@ def rename(public):
     return {host: (number, "wiki")}
 
 
-@pytest.mark.parametrize("way", [weekly("pic"), "pulumi"])
+@pytest.mark.parametrize("way", ["pic", "pulumi"])
 def test_a_host_with_another_nice_id_outlasts_its_ingress(public, way):
     stage = public.stage
     up = stage.up if way == "pulumi" else lambda: stage.pic("up")
@@ -46,7 +47,7 @@ def test_a_host_with_another_nice_id_outlasts_its_ingress(public, way):
     assert public.remembered == [stage.host("shop")]
 
 
-@pytest.mark.parametrize("way", ["pic", weekly("pulumi")])
+@pytest.mark.parametrize("way", ["pic", "pulumi"])
 def test_a_destroy_leaves_a_host_with_another_nice_id(public, way):
     stage = public.stage
     assert stage.pic("up").code == 0
@@ -60,7 +61,6 @@ def test_a_destroy_leaves_a_host_with_another_nice_id(public, way):
     assert (done.code, public.resources, public.reach("wiki")) == (0, kept, "login")
 
 
-@pytest.mark.weekly
 def test_a_watcher_leaves_that_host_and_leaves_all_others_when_it_ends(public):
     stage = public.stage
     with watching(stage) as watcher:
@@ -74,7 +74,6 @@ def test_a_watcher_leaves_that_host_and_leaves_all_others_when_it_ends(public):
     assert (public.reach("wiki"), public.reach("shop")) == ("login", "open")
 
 
-@pytest.mark.weekly
 def test_a_host_with_another_nice_id_outlasts_its_component(plane, tools):
     with open_project(plane, tools, ("pangolin-api",)) as project:
         public = PublicStage(project.stage, project.pangolin)

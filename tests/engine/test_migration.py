@@ -16,6 +16,8 @@ from tests.engine.killing import KILLS, LATEST_KILL, SEED, Victim, after_seconds
 from tests.engine.published import PublicStage, after_writes, public_stage
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.weekly
+
 SSO = {"pangolin.ingress.k8s.io/sso": "true"}
 # A stack migrates once, so each kill needs its own. The suite has time for one.
 TURNS, HOSTS = (KILLS, 12) if KILLS >= 20 else (1, 4)

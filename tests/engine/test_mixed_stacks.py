@@ -8,6 +8,8 @@ from pic.engine.program import ONLY_DESTROY
 from tests.engine.stage import Stage
 from tests.support.facts import mentions
 
+pytestmark = pytest.mark.weekly
+
 NAMESPACE = """
 import pulumi
 import pulumi_kubernetes as k8s
@@ -32,7 +34,6 @@ def has_namespace(stage: Stage) -> bool:
     return any("deletionTimestamp" not in it["metadata"] for it in wanted)
 
 
-@pytest.mark.weekly
 def test_no_verb_runs_until_a_namespace_of_the_user_has_left_the_state(stage: Stage) -> None:
     program = stage.workspace.path / "__main__.py"
     rewrite(program, program.read_text() + NAMESPACE + OUTPUT)

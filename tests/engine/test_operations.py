@@ -17,6 +17,8 @@ from pic.planning.sources.annotations import PREFIX
 from tests.engine.published import public_stage
 from tests.engine.stage import Stage
 
+pytestmark = pytest.mark.weekly
+
 OTHER = {"PULUMI_CONFIG_PASSPHRASE": "that of another person"}
 
 
@@ -60,7 +62,6 @@ def test_a_failed_adoption_is_tried_again(stage: Stage) -> None:
     assert (stage.pic("up").code, stage.remembered) == (0, [stage.host("www")])
 
 
-@pytest.mark.weekly
 def test_a_stack_outlives_a_proxy_a_kill_damage_a_lost_passphrase_and_a_rename(
     stage: Stage, tmp_path: Path
 ) -> None:

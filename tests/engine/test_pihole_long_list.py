@@ -13,7 +13,7 @@ STACK_ID = "0123456789abcdef"
 FOREIGN = tuple(f"10.1.0.{index} other-{index}.lan # {'x' * 230}" for index in range(1, 142))
 OLD, NEW = 150, 100
 
-pytestmark = pytest.mark.usefixtures("needs_dnsmasq")
+pytestmark = [pytest.mark.usefixtures("needs_dnsmasq"), pytest.mark.weekly]
 
 
 def test_an_upgrade_from_a_line_for_each_name_with_an_old_marker_loses_no_name(

@@ -9,6 +9,8 @@ from dev.pihole import PiHole
 from dev.toolchain import Toolchain
 from tests.engine.records import IP, MANUAL, OTHER_IP, Registry, set_registry
 
+pytestmark = pytest.mark.weekly
+
 ONE, TWO = "0123456789abcdef", "fedcba9876543210"
 
 

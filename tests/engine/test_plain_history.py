@@ -1,6 +1,10 @@
 """The real engine keeps a short history under a plain `pulumi up` with pic:keepHistory."""
 
+import pytest
+
 from tests.engine.stage import Stage
+
+pytestmark = pytest.mark.weekly
 
 
 def test_updates_keep_the_newest_entries_and_a_preview_deletes_none(stage: Stage) -> None:

@@ -7,6 +7,8 @@ import pytest
 from tests.engine.component_project import open_project
 from tests.support.facts import mentions
 
+pytestmark = pytest.mark.weekly
+
 BLOCK = {"pangolin.ingress.k8s.io/block-access": "true"}
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
 
@@ -43,7 +45,6 @@ def test_pic_and_plain_pulumi_close_hosts_while_a_wrong_class_would_remove_all(r
     assert (registry.ours, len(stage.objects())) == ([], 0)
 
 
-@pytest.mark.weekly
 def test_a_component_closes_a_host_and_then_fails(plane, tools):
     expose = "expose(opts=ResourceOptions(depends_on=[web]))"
     with open_project(plane, tools, ("pangolin-api", "pihole")) as project:

@@ -9,6 +9,8 @@ from pic.model.register import choose_bucket
 from tests.engine.policies import without_config_maps
 from tests.engine.stage import Object, Stage
 
+pytestmark = pytest.mark.weekly
+
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
 
 
@@ -54,7 +56,6 @@ def check_repaired(stage: Stage, warning: str = "") -> None:
     assert [(it["namespace"], it["login"]) for it in entries] == [(stage.name, True)] * 2
 
 
-@pytest.mark.weekly
 def test_no_damage_to_register_or_state_gives_a_host_away_or_a_login_up(stage: Stage) -> None:
     other = stage.add_namespace()
     stage.ingress("web", "www", annotations=LOGIN)

@@ -1,8 +1,12 @@
 """Tests that no verb shows a block as set whose update was rejected."""
 
+import pytest
+
 from dev.pangolin_api import Fault, Pangolin
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.published import public_stage
+
+pytestmark = pytest.mark.weekly
 
 BLOCK = {f"{PREFIX}block-access": "true"}
 

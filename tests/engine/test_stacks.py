@@ -19,6 +19,8 @@ from tests.engine.watcher import watching
 from tests.support.facts import mentions
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.weekly
+
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
 
 
@@ -61,7 +63,6 @@ def race(one, other, owners):
     assert ([it.pic("up").code for it in (other, one)], owners()) == ([0, 0], [owner])
 
 
-@pytest.mark.weekly
 def test_two_stacks_that_create_one_object_at_once_settle_on_one(plane, tools, stage):
     with open_stage(plane, tools) as other:
         race(stage, other, lambda: [it.name for it in (stage, other) if it.objects()])
@@ -114,7 +115,6 @@ def pair(request, plane, tools):
 
 
 @pytest.mark.parametrize("pair", ["pangolin-api"], indirect=True)
-@pytest.mark.weekly
 def test_a_namespace_moves_between_two_watchers_before_any_resync(pair, record_property):
     old, new, live = pair
     moving, host = old.add_namespace(), old.host("shop")
@@ -151,7 +151,6 @@ def test_a_namespace_moves_between_two_watchers_before_any_resync(pair, record_p
     ],
     indirect=["pair"],
 )
-@pytest.mark.weekly
 def test_the_hosts_of_an_abandoned_stack_are_adopted_or_destroyed(pair, has_register):
     old, new, live = pair
     rest, wanted = old.add_namespace(), old.host("www")

@@ -11,7 +11,8 @@ from tests.engine.component_project import open_project
 from tests.engine.policies import undeletable
 from tests.engine.stage import SECONDS, open_stage
 from tests.engine.watcher import WELL, watching
-from tests.support.weekly import weekly
+
+pytestmark = pytest.mark.weekly
 
 UP = "up", "--yes", "--skip-preview", "--continue-on-error"
 
@@ -64,7 +65,7 @@ def hosts(stage, namespace=""):
     return {host.partition(".")[0] for host in stage.identities(namespace)}
 
 
-@pytest.mark.parametrize("name", ["pic up", weekly("component")])
+@pytest.mark.parametrize("name", ["pic up", "component"])
 def test_a_denied_delete_fails_the_move_alone_and_the_next_run_finishes_it(name, plane, tools):
     with way(name, plane, tools) as (stage, other, deploy):
         stage.ingress("web", "www")
@@ -88,7 +89,7 @@ def test_a_denied_delete_fails_the_move_alone_and_the_next_run_finishes_it(name,
         assert (hosts(stage), hosts(stage, other)) == (set(), {"www", "new"})
 
 
-@pytest.mark.parametrize("name", [weekly("pulumi up"), weekly("watcher")])
+@pytest.mark.parametrize("name", ["pulumi up", "watcher"])
 def test_a_finalizer_is_named_and_the_move_ends_without_a_second_object(name, plane, tools):
     with way(name, plane, tools) as (stage, other, deploy):
         stage.ingress("web", "www")

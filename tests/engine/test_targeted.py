@@ -3,11 +3,15 @@
 import json
 import re
 
+import pytest
+
 from dev.controlplane.faults import PLUGIN, Answer, Request, forward, status
 from pic.cluster.events import EVENTS_A_RUN
 from pic.engine.outcome.events import describe_counts
 from tests.engine.recorder import record
 from tests.engine.stage import Stage
+
+pytestmark = pytest.mark.weekly
 
 NEW = "^/new(/|$)"
 REFUSAL = Answer(422, status(422, "Invalid", "it is invalid"))

@@ -6,12 +6,16 @@ import shlex
 import sys
 from pathlib import Path
 
+import pytest
+
 from dev.controlplane import ControlPlane
 from dev.harness.workspace import ROOT, workspace
 from dev.pangolin_api.server import ORG
 from tests.engine import servers
 from tests.support.pangolin_server import serve
 from tests.support.typed_pages import comparable, steps
+
+pytestmark = pytest.mark.weekly
 
 RECIPE = steps("run-as-a-team")
 JOB = "pic.cli.schedule"

@@ -9,6 +9,8 @@ from dev.toolchain import Toolchain
 from tests.engine.destroying import destroy
 from tests.engine.records import MANUAL, Registry, set_registry
 
+pytestmark = pytest.mark.weekly
+
 
 @pytest.fixture
 def twin(plane: ControlPlane, tools: Toolchain, registry: Registry) -> Iterator[Registry]:
@@ -28,7 +30,6 @@ def names(registry: Registry) -> list[str]:
     return [line.split()[1].removesuffix(".lan") for line in registry.ours]
 
 
-@pytest.mark.weekly
 def test_stacks_with_a_copied_id_leave_each_others_records(
     registry: Registry, twin: Registry
 ) -> None:
@@ -55,7 +56,6 @@ def test_stacks_with_a_copied_id_leave_each_others_records(
     assert (destroy(twin.stage).code, names(registry)) == (0, ["a", "b", "both"])
 
 
-@pytest.mark.weekly
 def test_a_record_that_a_twin_takes_over_goes_only_when_neither_asks_for_it(
     registry: Registry, twin: Registry
 ) -> None:
@@ -96,7 +96,6 @@ def test_a_renamed_stack_keeps_its_records(registry: Registry) -> None:
     stage.workspace.pulumi("stack", "rename", "--stack", f"{stage.name}x", stage.name)
 
 
-@pytest.mark.weekly
 def test_a_record_that_pulumi_leaves_after_a_lost_state_goes_with_pic_up(
     registry: Registry,
 ) -> None:

@@ -4,8 +4,12 @@ import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+import pytest
+
 from dev.controlplane.api import RefusedError
 from tests.engine.stage import Object, Stage
+
+pytestmark = pytest.mark.weekly
 
 
 class Operator:

@@ -22,10 +22,20 @@ WITNESSES = {
 SAMPLE = sorted({*range(20), *WITNESSES.values()})
 # The histories that `make test` runs.
 QUICK = (0, 6)
+# `make ci` runs the numbers below this one, among which each theme occurs.
+FIRST_WEEKLY = 11
+
+
+def choose_marks(number):
+    if number in QUICK:
+        return []
+    if number < FIRST_WEEKLY:
+        return [pytest.mark.slow]
+    return [pytest.mark.slow, pytest.mark.weekly]
 
 
 @pytest.mark.parametrize(
-    "number", [pytest.param(it, marks=() if it in QUICK else pytest.mark.slow) for it in SAMPLE]
+    "number", [pytest.param(number, marks=choose_marks(number)) for number in SAMPLE]
 )
 def test_a_history_of_the_sample_breaks_no_invariant(number):
     tally = machine.run(SEED, number)

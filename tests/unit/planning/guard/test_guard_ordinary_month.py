@@ -40,6 +40,7 @@ def test_a_home_lab_behind_traefik(tmp_path):
     play(lab, days)
 
 
+@pytest.mark.weekly
 def test_five_teams_with_a_gateway(tmp_path):
     teams = FiveTeams(Site(tmp_path))
     new = App("shop", "new", "HTTPRoute", filter="login")

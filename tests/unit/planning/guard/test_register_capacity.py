@@ -107,6 +107,7 @@ def reread(written):
     return stored_form.read([body(data)])[OURS.stack]
 
 
+@pytest.mark.weekly
 def test_a_bucket_of_ten_thousand_hosts_with_a_hundred_rules_each_forgets_nothing() -> None:
     # A sixteenth is 625; the fullest bucket has some more.
     plan = planned([resource(it, "prod", addresses(it)) for it in hosts(700)])
