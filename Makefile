@@ -17,7 +17,7 @@ HEAVY := engine or cluster or browser
 # The folders that have only such tests. Each worker would import them just to leave them out.
 HEAVY_FOLDERS := tests/engine tests/cluster tests/browser
 TESTS ?= $(HEAVY_FOLDERS) tests/toolchain
-# `make ci` sets these two to `no` and `test-rest`, to end within 55 minutes on two slow processors.
+# `make ci` sets these two to `no` and `test-rest`, to end within 60 minutes on two slow processors.
 WEEKLY ?= yes
 PYTHON_STEP = test-python ARGS="--cov --cov-report=term"
 UNLESS_WEEKLY = $(if $(filter no,$(WEEKLY)), and not weekly)

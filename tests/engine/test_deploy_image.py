@@ -24,6 +24,8 @@ from tests.support.containerfile import CONTAINERFILE, ROOT, copied_paths
 from tests.support.installed import require_namespace
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.weekly
+
 PIC_USER = ("--map-user=65532", "--map-group=65532", "--keep-caps")
 UNSHARE = ("unshare", "--user", *PIC_USER, "--mount")
 READ_ONLY = """
@@ -141,7 +143,6 @@ def test_a_login_to_pulumi_cloud_can_store_its_token(stage: Stage, tmp_path: Pat
     assert url in Path(environment["PULUMI_CREDENTIALS_PATH"], "credentials.json").read_text()
 
 
-@pytest.mark.weekly
 def test_the_commands_of_the_operator_expose_a_host_without_a_passphrase(
     stage: Stage, tmp_path: Path
 ) -> None:

@@ -5,10 +5,14 @@ import os
 import signal
 from pathlib import Path
 
+import pytest
+
 from tests.engine.doctor import not_passed, run_doctor
 from tests.engine.stage import Stage
 from tests.support.facts import mention_each, mentions
 from tests.support.waiting import until
+
+pytestmark = pytest.mark.weekly
 
 WRONG = "not the passphrase of this stack"
 

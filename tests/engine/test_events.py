@@ -1,8 +1,12 @@
 """Tests the Events of Ingresses, also with a plain `pulumi up`."""
 
+import pytest
+
 from pic.planning.sources.annotations import NAMES, PREFIX
 from tests.engine.stage import Stage
 from tests.support.facts import mention_each
+
+pytestmark = pytest.mark.weekly
 
 ODD = f"{PREFIX}one-odd-word"
 

@@ -1,11 +1,15 @@
 """Tests that the status of an Ingress says whether it is exposed, if the settings ask for it."""
 
+import pytest
+
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Pangolin
 from dev.toolchain import Toolchain
 from tests.engine.destroying import destroy
 from tests.engine.published import public_stage
 from tests.engine.stage import Stage
+
+pytestmark = pytest.mark.weekly
 
 
 def addresses(stage: Stage) -> dict[str, object]:

@@ -15,6 +15,8 @@ from tests.engine.stage import open_stage
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_server import serve
 
+pytestmark = pytest.mark.weekly
+
 PREFIX = "pangolin.ingress.k8s.io/"
 # With a login beside it, a new password needs no block, and so no pause.
 LOCKED = {f"{PREFIX}password-secret-ref": "door", f"{PREFIX}sso": "true"}
@@ -115,7 +117,6 @@ def test_a_lost_state_and_a_deleted_secret_are_a_warning(stage, pangolin):
     assert passwords(pangolin) == 1
 
 
-@pytest.mark.weekly
 def test_a_host_becomes_private_and_public_again_beside_a_port(stage, pangolin):
     host, port = f"www.{BASE}", "tcp:15432"
     stage.settings(portPolicy={stage.name: [port]})
@@ -166,7 +167,6 @@ def test_a_host_whose_public_resource_cannot_be_deleted_fails_closed_and_may_sta
     assert pangolin.reach(f"www.{BASE}") == "open"
 
 
-@pytest.mark.weekly
 def test_the_provider_of_a_component_reaches_the_cluster_by_a_secret_kubeconfig(plane, tools):
     program = f"""
         own = k8s.Provider("own", kubeconfig=pulumi.Output.secret(open("own.yaml").read()))

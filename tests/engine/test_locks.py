@@ -15,6 +15,8 @@ from tests.support.facts import mentions
 from tests.support.installed import require_namespace
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.weekly
+
 # It gives a command its own process ids, as a container does, but the host name of this machine.
 UNSHARE = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc")
 
@@ -116,7 +118,6 @@ def test_the_lock_of_a_killed_pic_goes_and_one_without_a_record_stays(busy_stage
     assert (names(busy_stage), busy_stage.run_records) == ([], ())
 
 
-@pytest.mark.weekly
 def test_a_live_lock_stays_after_a_step_of_the_clock(busy_stage: Stage) -> None:
     with stopped_run(busy_stage, pulumi(busy_stage)):
         [name] = names(busy_stage)

@@ -3,6 +3,8 @@
 import json
 import secrets
 
+import pytest
+
 from pic.backend import checkpoint
 from pic.engine.declare.stack_resources import describe_stopped_preview
 from pic.planning.sources.annotations import PREFIX
@@ -10,6 +12,8 @@ from pic.report.plans.engine_plan import PLANNED
 from tests.engine.policies import denied
 from tests.engine.pulumi_service import busy_service
 from tests.support.facts import mentions
+
+pytestmark = pytest.mark.weekly
 
 LOGIN = {f"{PREFIX}sso": "true"}
 READER = """\

@@ -18,7 +18,8 @@ from dev.pangolin_api.server import ORG
 from tests.support.api import serving
 from tests.support.facts import mentions
 from tests.support.pulumi_machine import script
-from tests.support.weekly import weekly
+
+pytestmark = pytest.mark.weekly
 
 HOST = "hello.example.com"
 
@@ -51,7 +52,7 @@ def make_path_with_groff(folder, path):
     return os.pathsep.join([str(folder), *others])
 
 
-@pytest.mark.parametrize("system", ["native", weekly("macos")])
+@pytest.mark.parametrize("system", ["native", "macos"])
 def test_the_habits_of_pulumi_deploy_to_the_context_of_its_key(system, tools, tmp_path, request):
     simulation = request.getfixturevalue("macos").variables if system == "macos" else {}
     with (

@@ -15,6 +15,8 @@ from tests.engine.stage import Stage
 from tests.support.facts import mention_each
 from tests.support.waiting import until_moment
 
+pytestmark = pytest.mark.weekly
+
 
 def test_a_lost_state_is_recovered_without_a_change_and_with_a_warning_about_an_orphan(
     stage: Stage,
@@ -35,7 +37,6 @@ def test_a_lost_state_is_recovered_without_a_change_and_with_a_warning_about_an_
     assert (stage.identities(), stage.events()) == (before, events)
 
 
-@pytest.mark.weekly
 def test_the_next_run_repairs_what_a_killed_run_leaves(stage: Stage) -> None:
     words = [f"h{number}" for number in range(60)]
     for start in range(0, 60, 6):

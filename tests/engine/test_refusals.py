@@ -3,6 +3,8 @@
 import socket
 from pathlib import Path
 
+import pytest
+
 from dev.controlplane import ControlPlane
 from pic.cluster.listing import INSTALL_HINT
 from pic.model.names import make_register_name
@@ -11,6 +13,8 @@ from tests.engine.answers import Answer, succeeded
 from tests.engine.stage import Cluster, Stage
 from tests.support.admin_api import api_of
 from tests.support.facts import mentions
+
+pytestmark = pytest.mark.weekly
 
 
 def refusal(answer: Answer) -> str:

@@ -13,6 +13,8 @@ from tests.engine.published import public_stage
 from tests.support.facts import mentions
 from tests.support.waiting import until
 
+pytestmark = pytest.mark.weekly
+
 REJECTION = {"kind": "answer", "status": 400, "times": 99}
 
 
@@ -38,7 +40,6 @@ def has_note(stage):
     return stage.cluster.has("ConfigMap", stage.name, f"pic-{stage.name}-failed")
 
 
-@pytest.mark.weekly
 def test_a_host_whose_login_is_rejected_is_public_and_failed_until_it_succeeds(stage):
     host = stage.host("www")
     stage.ingress("web", "www")
@@ -108,7 +109,6 @@ def test_what_pangolin_rejects_is_failed_until_it_succeeds(plane, tools):
         assert access(stage, "shop") == ("blocked", "blocked")
 
 
-@pytest.mark.weekly
 def test_a_record_that_pihole_rejects_is_failed_until_the_stack_is_destroyed(registry):
     stage = registry.stage
     registry.register("web", "www")
@@ -126,7 +126,6 @@ def test_a_record_that_pihole_rejects_is_failed_until_the_stack_is_destroyed(reg
     assert register(stage) == {}
 
 
-@pytest.mark.weekly
 def test_a_plain_pulumi_up_leaves_no_old_reason_for_the_next_change(stage):
     stage.ingress("web", "www")
     with denied(stage, "www"):

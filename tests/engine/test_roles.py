@@ -17,6 +17,8 @@ from tests.engine.stage import PicRun, Stage
 from tests.support.accounts import Account, Grant, grants, open_account
 from tests.support.facts import mention_each, mentions
 
+pytestmark = pytest.mark.weekly
+
 PREVIEW, UP = grants("preview"), grants("up")
 WATCHED = re.compile(
     r'apiserver_request_total\{code="200",.*resource="pangolinresources",scope="namespace",.*'
@@ -100,7 +102,6 @@ def test_without_the_verb_for_the_register_pic_says_that_it_remembers_nothing(st
     assert mentions(notice["message"], "ConfigMaps", stage.name, "docs/permissions.md")
 
 
-@pytest.mark.weekly
 def test_a_register_that_pic_may_not_list_stays_as_it_is_in_every_run(stage, granting):
     login, block = ({f"pangolin.ingress.k8s.io/{it}": "true"} for it in ("sso", "block-access"))
     stage.ingress("web", "www")
@@ -134,7 +135,6 @@ def test_a_register_that_pic_may_not_list_stays_as_it_is_in_every_run(stage, gra
     assert any(stage.host("new") in it["data"] for it in stage.cluster.all("ConfigMap", stage.name))
 
 
-@pytest.mark.weekly
 def test_the_doctor_misses_each_verb_of_the_account_up(stage, granting):
     account = granting([])
     settings = Settings(namespaces=(stage.name,), tunnel_namespace=stage.name)
@@ -152,7 +152,6 @@ def test_the_doctor_misses_each_verb_of_the_account_up(stage, granting):
     assert mention_each(denied, *([it] for it in permissions))
 
 
-@pytest.mark.weekly
 def test_a_missing_verb_for_writing_is_named_and_stops_only_what_needs_it(stage, granting):
     stage.settings(maxRemovals=100)
     turns = count()

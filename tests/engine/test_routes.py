@@ -12,7 +12,8 @@ from tests.engine.stage import MERGE, SECONDS, Stage
 from tests.engine.watcher import watching
 from tests.support.facts import mentions
 from tests.support.waiting import until
-from tests.support.weekly import weekly
+
+pytestmark = pytest.mark.weekly
 
 WORDS = ["h0", "h1", "h2"]
 
@@ -57,7 +58,7 @@ def up(stage: Stage) -> str:
     return run.out
 
 
-@pytest.mark.parametrize("first", ["apply", weekly("delete")])
+@pytest.mark.parametrize("first", ["apply", "delete"])
 def test_hosts_move_to_routes_and_back_as_the_same_objects(stage: Stage, first: str) -> None:
     with_gateway(stage)
     # With a reference, Kubernetes itself would delete the object together with its only owner.

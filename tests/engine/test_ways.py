@@ -10,7 +10,8 @@ from tests.engine.test_kinds import PREFIX, secret
 from tests.support.facts import mentions
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_server import serve
-from tests.support.weekly import weekly
+
+pytestmark = pytest.mark.weekly
 
 LOCKED = {"password-secret-ref": "door", "sso": "true"}
 PRIVATE = {"visibility": "private", "sso-roles": "Member"}
@@ -63,7 +64,6 @@ def way(request, plane, tools):
 
 
 @pytest.mark.parametrize("way", ["component"], indirect=True)
-@pytest.mark.weekly
 def test_a_password_from_the_dashboard_is_replaced_and_a_skipped_host_stays_unconfirmed(way):
     secret(way.stage, "first-word")
     way.ask("www", LOCKED)
@@ -86,7 +86,7 @@ def test_a_password_from_the_dashboard_is_replaced_and_a_skipped_host_stays_unco
     assert (way.unconfirmed, way.row("www")["passwordId"]) == ([], None)
 
 
-@pytest.mark.parametrize("way", ["plain", weekly("component")], indirect=True)
+@pytest.mark.parametrize("way", ["plain", "component"], indirect=True)
 def test_a_block_and_a_host_name_from_the_dashboard_are_repaired_without_a_refresh(way):
     way.ask("www", BLOCK)
     way.ask("shop")
@@ -127,7 +127,6 @@ def test_a_withheld_list_stops_no_other_host_and_fails_what_it_leaves_open(way):
 
 
 @pytest.mark.parametrize("way", ["component"], indirect=True)
-@pytest.mark.weekly
 def test_the_register_moves_with_the_hosts_that_are_gone(way):
     way.ask("www", {"sso": "true"})
     way.ask("blog")

@@ -95,6 +95,7 @@ def test_only_hosts_with_a_missed_address_list_get_blocked(world, diff):
 
 @pytest.mark.slow
 @since_0_3
+@pytest.mark.weekly
 def test_an_approved_filter_stays_approved_and_each_digest_has_its_effect(world, diff):
     old, new = world.json("diff.json"), diff()
 
