@@ -25,7 +25,12 @@ from tests.support.installed import MISSING, end_without, skip_without
 from tests.support.planted import leaks
 from tests.support.systems import System, simulate
 
-pytest_plugins = ["tests.support.surroundings", "tests.support.parts", "tests.support.wording"]
+pytest_plugins = [
+    "tests.support.surroundings",
+    "tests.support.finalizers",
+    "tests.support.parts",
+    "tests.support.wording",
+]
 
 # By default, Hypothesis draws other examples in each run, and fails one that takes over 0.2 s.
 settings.register_profile(
