@@ -12,6 +12,7 @@ from dev.pihole.server import PiHole
 from pic.backend.state import StackState, StateRecord
 from pic.settings.stack_file import StackFile
 from tests.support.command_line import OS_ERRORS, prints
+from tests.support.daemons import free_port
 from tests.support.deploying import Capture, UseEngine
 from tests.support.fakes import FakeEngine, run_pic
 from tests.support.wording import says
@@ -49,11 +50,9 @@ def test_a_lost_dns_record_is_drift(capsys: Capture, root: Path, pihole: PiHole)
     ]
 
 
-def test_without_an_answer_of_pi_hole_drift_fails_and_says_why(
-    capsys: Capture, root: Path, pihole: PiHole
-) -> None:
-    with pihole:
-        url = pihole.url
+@pytest.mark.usefixtures("pihole")
+def test_without_an_answer_of_pi_hole_drift_fails_and_says_why(capsys: Capture, root: Path) -> None:
+    url = f"http://127.0.0.1:{free_port()}"
 
     code, out, err = drift(capsys, root, url, "--expect-no-changes")
     _, document, _ = drift(capsys, root, url, "--output", "json")
