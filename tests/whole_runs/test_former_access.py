@@ -158,3 +158,17 @@ def test_a_returning_host_gets_no_way_in_that_only_the_register_has(
 
     host.lab.up("--acknowledge", digest(held, HOST))
     assert host.admitted == {"dev", "ops"}
+
+
+@slow
+def test_a_host_that_is_deleted_during_a_hold_gets_no_way_in_that_only_the_register_has(host):
+    del host.lab.settings["autoApprove"]
+    host.deploy(whitelist_emails="eve@example.org")
+    assert host.deploy(**BOTH).code == 8
+    dashboard.remove(host.server, HOST)
+
+    held = host.deploy(**BOTH)
+    assert (held.code, host.admitted) == (8, set())
+
+    host.lab.up("--acknowledge", digest(held, HOST))
+    assert host.admitted == {"dev", "ops"}
