@@ -45,6 +45,10 @@ PROXY_COLLECTIONS = {
 USER, PROVIDER = "ada@example.org", "Keycloak"
 CLOSED_STACK, MEMBERS_STACK = "closed-pangolin-api", "members-pangolin-api"
 MOVING_USER, NEW_ADDRESS, NEW_ROLE = "bo@example.org", "bo@example.net", "Platform"
+INVITED_STACK = "invited-pangolin-api"
+INVITED_USER, INVITED_ROLE, LEAVING_USER = "di@example.org", "Support", "eve@example.org"
+# Two accounts have this address. It is also the username of the first, so only an id names that.
+SHARED_ADDRESS, SHARED_ACCOUNT_ID, SHARED_USERNAME = "cy@example.org", "user-4", "cy"
 
 
 def pangolin_for(stack: str) -> Pangolin:
@@ -59,17 +63,33 @@ def pangolin_for(stack: str) -> Pangolin:
     store.role("home", "Ops")
     store.user("home", USER)
     store.provider(PROVIDER)
-    if stack == MEMBERS_STACK:
+    if stack in (MEMBERS_STACK, INVITED_STACK):
         store.user("home", MOVING_USER)
+    if stack == INVITED_STACK:
+        store.user("home", LEAVING_USER)
+        store.user("home", SHARED_ADDRESS)
+        store.users[store.user("home", SHARED_ADDRESS)]["username"] = SHARED_USERNAME
     return pangolin
 
 
 def rename_members(pangolin: Pangolin) -> None:
     """Rename the role Ops, and give a user a new address. No recorded write has these edits."""
-    (role,) = (row for row in pangolin.store.roles.values() if row["name"] == "Ops")
-    role["name"] = NEW_ROLE
+    _rename_role(pangolin)
     (user,) = (row for row in pangolin.store.users.values() if row["email"] == MOVING_USER)
     user.update(email=NEW_ADDRESS, username=NEW_ADDRESS)
+
+
+def change_accounts(pangolin: Pangolin) -> None:
+    """Rename the role Ops, let a user leave, and give a second account a listed address."""
+    _rename_role(pangolin)
+    (user,) = (row for row in pangolin.store.users.values() if row["email"] == LEAVING_USER)
+    pangolin.store.remove_user(user["id"], has_policies=True)
+    pangolin.store.user("home", MOVING_USER)
+
+
+def _rename_role(pangolin: Pangolin) -> None:
+    (role,) = (row for row in pangolin.store.roles.values() if row["name"] == "Ops")
+    role["name"] = NEW_ROLE
 
 
 def effect(diff: dict[str, Any]) -> dict[str, list[str]]:
@@ -171,6 +191,8 @@ def released(folder: Path, project: Path) -> Iterator[Released]:
             assert pangolin.ask(method, path, body).status < 300, path
         if recorded["stack"] == MEMBERS_STACK:
             rename_members(pangolin)
+        if recorded["stack"] == INVITED_STACK:
+            change_accounts(pangolin)
         pangolin.report_health("healthy")
         api.kubeconfig(project / "config")
         (project / "Pulumi.yaml").write_text((folder.parent / "project/Pulumi.yaml").read_text())
