@@ -18,7 +18,8 @@ from tests.support.waiting import until
 pytestmark = pytest.mark.weekly
 
 # It gives a command its own process ids, as a container does, but the host name of this machine.
-UNSHARE = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc")
+# Only root may do that without a user namespace.
+UNSHARE = ("unshare", "--map-current-user", "--pid", "--fork", "--kill-child", "--mount-proc")
 
 
 def pic(stage: Stage) -> Sequence[str]:
