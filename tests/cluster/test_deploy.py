@@ -35,12 +35,13 @@ def plane(control_plane: ControlPlane) -> Iterator[ControlPlane]:
     yield control_plane
     # No controller here removes the finalizer of a volume that is not in use.
     unprotected = ("-p", '{"metadata":{"finalizers":null}}', "--type=merge")
-    control_plane.kubectl("patch", "-n", "pic", "persistentvolumeclaim/pic-state", *unprotected)
+    for claim in control_plane.kubectl("get", "-n", "pic", "pvc", "-o", "name").split():
+        control_plane.kubectl("patch", "-n", "pic", claim, *unprotected)
     control_plane.kubectl("delete", "namespace", *NAMESPACES)
     roles = control_plane.kubectl("get", "clusterroles,clusterrolebindings", "-o", "name")
-    ours = [name for name in roles.split() if "/pic-" in name]
     control_plane.kubectl("delete", "-f", str(STACKS), "--wait=false")
-    control_plane.kubectl("delete", "--ignore-not-found", *ours)
+    if ours := [name for name in roles.split() if "/pic-" in name]:
+        control_plane.kubectl("delete", "--ignore-not-found", *ours)
 
 
 def build(plane: ControlPlane, folder: Path) -> list[Object]:
