@@ -244,7 +244,7 @@ class Resolver:
         )
         if not addresses.is_ipv4(address):
             message += f", or allow every name with {wording.name_setting('allowExternalName')}"
-        # Releases up to 30c9d64d keep such a host, so an upgrade alone must not delete it.
+        # Releases up to 0.4.0 keep such a host, so an upgrade alone must not delete it.
         if settings.allow_external_name and not settings.address_policy:
             raise BackendError(Reason.BACKEND_INVALID, message)
         raise BackendError(Reason.EXTERNAL_NAME_REFUSED, message)
