@@ -17,13 +17,15 @@ HEAVY := engine or cluster or browser
 # The folders that have only such tests. Each worker would import them just to leave them out.
 HEAVY_FOLDERS := tests/engine tests/cluster tests/browser
 TESTS ?= $(HEAVY_FOLDERS) tests/toolchain
-# `make ci` sets these two to `no` and `test-rest`, to end within 60 minutes on two slow processors.
+# `make ci` sets this to `no`, which leaves out the tests with the marker `weekly`.
 WEEKLY ?= yes
-PYTHON_STEP = test-python ARGS="--cov --cov-report=term"
 UNLESS_WEEKLY = $(if $(filter no,$(WEEKLY)), and not weekly)
 HEAVY_SELECTED = ($(HEAVY))$(UNLESS_WEEKLY)
+# Each run of tests ends with a list of its slowest ones.
+SLOWEST := --durations 10 --durations-min 1
 # Runs the tests that need only Python, once -m has left out HEAVY.
-PYTHON_TESTS := $(PY) -m pytest -q -n auto --maxprocesses 4 --dist worksteal \
+# With `-n auto`, a core that has two threads would get only one worker.
+PYTHON_TESTS := $(PY) -m pytest -q $(SLOWEST) -n logical --maxprocesses 4 --dist worksteal \
   $(addprefix --ignore ,$(HEAVY_FOLDERS) tests/installed tests/runners)
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
@@ -84,8 +86,10 @@ help-all: ## Lists the other targets too
 	@$(LIST_TARGETS) $(MAKEFILE_LIST)
 
 include dev/make/generate.mk
+include dev/make/ci.mk
 include dev/make/tests.mk
 include dev/make/searches.mk
 include dev/make/servers.mk
 include dev/make/build.mk
 include dev/make/bench.mk
+include dev/make/aliases.mk

@@ -94,7 +94,7 @@ def pytest_configure() -> None:
 
 
 def pytest_collection_finish() -> None:
-    # The watcher's tests collect garbage often, and would walk all 7,000 tests each time.
+    # The watcher's tests collect garbage often, and would walk all collected tests each time.
     gc.freeze()
 
 

@@ -1,8 +1,6 @@
 ##@ More demos and local servers
 
-.PHONY: demo-pangolin demo-pihole cluster kubectl pangolin pihole
-
-demo-pangolin: demo ## Is another name for demo
+.PHONY: demo-pihole cluster kubectl pangolin pihole
 
 demo-pihole: setup ## Shows pic with Pi-hole
 	@$(PY) -m dev.pihole fetch

@@ -1,27 +1,14 @@
 ##@ More checks (tests/README.md)
 
-.PHONY: ci ci-start ci-rest test-all test-rest test-engine types types-darwin tutorial cases compare test-fast test-newest test-stranger test-traefik test-runners test-node test-pangolin record-pangolin
+.PHONY: test-all test-rest test-engine types types-darwin tutorial cases compare test-newest test-stranger test-traefik test-runners test-node test-pangolin record-pangolin
 
 # The modules whose server can be a real Pangolin. The tests of safety make thousands of changes, in the simulated one.
 REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
   tests/unit/targets/pangolin_api tests/engine/test_pangolin_provider.py tests/engine/test_visitors*.py \
   tests/engine/test_component.py tests/engine/test_job_account.py --ignore-glob '*/test_*_safety.py'
 
-ci: export PIC_NEEDS_PROGRAMS = 1
-ci: setup ## Runs lint, docs-site and test-all, without coverage, test-newest and the weekly tests
-	@$(MAKE) --no-print-directory ci-start
-	@$(MAKE) --no-print-directory test
-	@$(MAKE) --no-print-directory ci-rest
-
-# The downloads run beside the build of the engine. Some quick tests need ps, which servers installs.
-ci-start: setup ## Runs the steps of ci before make test
-	@$(MAKE) --no-print-directory --jobs 3 engine lint servers docs-site
-
-ci-rest: ## Runs the steps of ci after make test
-	@$(MAKE) --no-print-directory test-all PYTHON_STEP=test-rest WEEKLY=no
-
 test-all: toolchain servers ## Runs test-python with coverage, and the tests on the real engine; needs Linux and Go
-	@$(MAKE) --no-print-directory $(PYTHON_STEP)
+	@$(MAKE) --no-print-directory test-python ARGS="--cov --cov-report=term"
 	@$(MAKE) --no-print-directory test-engine
 	@$(MAKE) --no-print-directory --jobs 3 test-runners tutorial $(if $(filter yes,$(WEEKLY)),test-newest)
 
@@ -29,7 +16,7 @@ test-rest: setup ## Runs the part of test-python that make test leaves out
 	@$(PYTHON_TESTS) --part=rest -m "not ($(HEAVY))$(UNLESS_WEEKLY)" $(ARGS)
 
 test-engine: toolchain servers ## Runs the tests on the real engine, API server and browser; TESTS=tests/cluster WEEKLY=no
-	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY_SELECTED)" $(TESTS) $(ARGS)
+	@$(PY) -m pytest -q $(SLOWEST) -n $(WORKERS) --dist loadgroup -m "$(HEAVY_SELECTED)" $(TESTS) $(ARGS)
 
 types: setup ## Checks only the types
 	@$(VENV)/bin/mypy
@@ -38,15 +25,13 @@ types-darwin: setup ## Checks the types as on macOS
 	@$(VENV)/bin/mypy --platform darwin --cache-dir .mypy_cache/darwin pic dev __main__.py
 
 tutorial: toolchain ## Types the commands of the tutorial and the guides
-	@$(PY) -m pytest -q $(if $(filter no,$(WEEKLY)),-m "not weekly" )tests/installed
+	@$(PY) -m pytest -q $(SLOWEST) $(if $(filter no,$(WEEKLY)),-m "not weekly" )tests/installed
 
 cases: setup ## Plans the inputs that other tools got wrong
 	@$(PY) -m pytest -q tests/cases
 
 compare: setup ## Lists where the checkout behaves unlike a commit; BASE=main HISTORIES=40 SEED=1
 	@$(PY) -m tests.compare $(or $(BASE),main) --histories $(or $(HISTORIES),40) --seed $(SEED) $(ARGS)
-
-test-fast: test ## Is another name for test
 
 test-newest: toolchain ## Tests the program, the providers and the driver with the newest Pulumi SDKs
 	@dev/checks/newest_sdks.sh
@@ -58,7 +43,7 @@ test-traefik: toolchain servers ## Compares plans with a real Traefik; SETUPS=50
 	@$(PY) -m tests.traefik --count $(or $(SETUPS),500) --seed $(SEED) $(ARGS)
 
 test-runners: toolchain servers ## Runs the written workflows under act and gitlab-ci-local; ARGS="-k review"
-	@$(PY) -m dev.runners -m "$(HEAVY_SELECTED)" $(ARGS)
+	@$(PY) -m dev.runners $(SLOWEST) -m "$(HEAVY_SELECTED)" $(ARGS)
 
 test-node: setup ## Installs the chart on a node in QEMU, as root; ARGS="-k pihole"
 	@$(PY) -m dev.node $(ARGS)

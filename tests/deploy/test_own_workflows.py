@@ -70,10 +70,20 @@ def test_the_jobs_of_a_pull_request_run_all_that_make_ci_runs():
 
 
 def test_the_script_for_a_fresh_machine_has_the_steps_of_make_ci():
-    targets = re.findall(r"^make (.*)", (ROOT / ".ci/run").read_text(), re.MULTILINE)
+    targets = re.findall(r"^[^#\n]*\bmake (.*)", (ROOT / ".ci/run").read_text(), re.MULTILINE)
 
     assert "test" in targets
     assert list_commands(" ".join(targets)) == list_commands("ci")
+
+
+def test_the_script_for_a_fresh_machine_runs_no_test_as_root():
+    lines = re.findall(r"^[^#\n]*\bmake .*", (ROOT / ".ci/run").read_text(), re.MULTILINE)
+    as_root = [line for line in lines if not line.startswith("dev/checks/without_root.sh ")]
+
+    commands, files = list_commands(" ".join(line.split()[-1] for line in as_root))
+
+    assert ([command for command in commands if "pytest" in command], files) == ([], [])
+    assert commands
 
 
 def test_make_ci_runs_both_parts_of_the_python_tests_and_not_the_whole_again():
