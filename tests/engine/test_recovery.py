@@ -7,15 +7,12 @@ import signal
 from dataclasses import replace
 from pathlib import Path
 
-import pytest
 import yaml
 
 from tests.engine.answers import succeeded
 from tests.engine.stage import Stage
 from tests.support.facts import mention_each
 from tests.support.waiting import until_moment
-
-pytestmark = pytest.mark.weekly
 
 
 def test_a_lost_state_is_recovered_without_a_change_and_with_a_warning_about_an_orphan(

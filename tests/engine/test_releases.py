@@ -17,7 +17,7 @@ DESTROYED = ("r4dd666e-pangolin", "r3025fc0-pangolin-api")
 # Each change is tested against the oldest and the newest release, with each target.
 BETWEEN = (
     *("r3025fc0-pangolin", "r5202fa0c", "re820930e", "r514e0de6", "r30c9d64d", "r932fe3fa"),
-    "r1d7b27cb-pangolin-api",
+    *("r1d7b27cb-pangolin-api", "re8461b72"),
 )
 CASES = [
     weekly(it) if it.name.startswith(BETWEEN) and it.name not in DESTROYED else it

@@ -16,8 +16,6 @@ from tests.engine.stage import Stage, open_stage
 from tests.support.hand_made import HOST, HandMade
 from tests.support.pangolin_server import serve
 
-pytestmark = pytest.mark.weekly
-
 
 @dataclass
 class Scene:
