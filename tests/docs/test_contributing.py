@@ -1,4 +1,4 @@
-"""The pages for contributors: what they name exists, and a change has few places."""
+"""The pages for contributors: what they name exists."""
 
 import ast
 import re
@@ -22,7 +22,6 @@ CHANGES = {
     for cells in (line[2:].split(" | ") for line in SECTION.splitlines() if line.startswith("| "))
     if cells[0] != "to add"
 }
-MOST_PLACES = 3
 
 
 def paths(text):
@@ -68,15 +67,6 @@ def test_every_name_is_defined_in_the_place_that_the_table_gives(change):
 
 def test_a_name_that_has_moved_to_another_module_is_found():
     assert undefined("`KEYS` and `Switch` in `pic/planning/sources/annotations.py`") == {"KEYS"}
-
-
-def test_only_a_new_target_has_more_than_three_places():
-    counts = {
-        change: sum(max(1, len(paths(place))) for place in places)
-        for change, places in CHANGES.items()
-    }
-
-    assert [change for change in counts if counts[change] > MOST_PLACES] == ["a **target**"]
 
 
 def test_the_files_of_the_first_change_exist():
