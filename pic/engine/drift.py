@@ -12,6 +12,8 @@ from pic.core.text import make_visible
 from pic.engine.outcome.events import find_target_name, load_urn_target
 from pic.engine.prepare import repair
 from pic.model import field_paths
+from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.secrets import Stamp
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.plan import Family, FieldChange, LiveRecord, LiveResource
 from pic.model.problems import HostProblem
@@ -28,6 +30,7 @@ from pic.targets.registry import load_active_targets, load_host_target
 NOTHING_PUBLISHED = Published()
 IN_FORCE = "access in force"
 UNTRACKED = "belongs to this stack, but was not part of the last deployment"
+_CREDENTIAL_PATHS = frozenset(map(field_paths.make_credential_path, CREDENTIALS))
 
 
 class DriftKind(StrEnum):
@@ -311,9 +314,17 @@ def _format_object_line(drifted: DriftedObject, kind: HostKind) -> str:
 
 
 def _describe_field_change(field: FieldChange, kind: HostKind) -> str:
+    name = format_field_name(field.path, kind)
+    # A refresh leaves only the Secret's name in the state once a credential has another value.
+    if (
+        field.path in _CREDENTIAL_PATHS
+        and field.old
+        and field.new == Stamp.of(str(field.old)).secret
+    ):
+        return f"{name} may no longer be the one that pic has set from Secret {field.new}"
     declared = format_visible_value(field.new)
     live = format_visible_value(field.old)
-    return f"{format_field_name(field.path, kind)} was deployed as {declared}, and is now {live}"
+    return f"{name} was deployed as {declared}, and is now {live}"
 
 
 def as_json(drift: Drift) -> dict[str, object]:

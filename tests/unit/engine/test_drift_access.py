@@ -2,6 +2,8 @@
 
 import pytest
 
+from pic.model.resource_types import CREDENTIAL_IDS
+from pic.targets.pangolin_api.provider import credentials
 from tests.histories import dashboard
 from tests.histories.pangolin import ANN
 from tests.support.narrowing import HOST, NO_REMOVALS, PASSWORD, TEAM, new_host
@@ -114,3 +116,19 @@ def test_a_run_during_a_held_removal_takes_out_an_added_role(host):
     host.lab.up()
 
     assert (host.admitted, host.ask("drift").code) == ({"ops"}, 0)
+
+
+def test_a_password_that_a_refresh_has_doubted_is_not_said_to_have_another_secret(host):
+    host.deploy(**PASSWORD)
+    host.edit_in_dashboard("password", value=True)
+    (resource,) = (row for row in host.site.states["prod"] if "locks" in row.get("outputs", {}))
+    outputs = resource["outputs"]
+    refreshed = credentials.build_refreshed_outputs(outputs, {"password": 99})
+    del outputs[CREDENTIAL_IDS]
+    outputs |= refreshed
+    resource["inputs"] |= refreshed
+
+    result = host.ask("drift")
+
+    assert (result.code, "was deployed as" in result.out) == (7, False)
+    assert says(result.out, HOST, "red/door")
