@@ -130,8 +130,8 @@ def user(row: Row) -> Row:
     """Return a user of an organisation."""
     idle = dict.fromkeys(("idpName", "idpId", "idpType", "idpVariant", "dateCreated"))
     return (
-        row
-        | idle
+        idle
+        | row
         | {"emailVerified": True, "isOwner": False, "twoFactorEnabled": False, "roles": []}
     )
 

@@ -70,11 +70,17 @@ class Role:
 
 @dataclass(frozen=True, slots=True)
 class User:
-    """An account in the organisation. Each identity provider has its own, even for one address."""
+    """An account in the organisation. Each identity provider has its own, even for one address.
+
+    Attributes:
+        origin: `local`, or the name of its identity provider, for messages. It is empty if
+            unknown, as in a snapshot file.
+    """
 
     id: str
     email: str
     username: str = ""
+    origin: str = field(default="", compare=False)
 
 
 @dataclass(frozen=True)
@@ -390,6 +396,13 @@ class Published:
         """Return the settings of a resource, if they were read."""
         reading = self.readings.get(resource)
         return reading.detail if reading else None
+
+    def get_role_ids(self, resource: ResourceId) -> frozenset[int] | None:
+        """Return the ids of a resource's roles; None if they were not read."""
+        detail = self.get_detail(resource)
+        if detail is None or detail.access.roles is None:
+            return None
+        return detail.role_ids
 
     def find_sites_by_name(self, text: str) -> tuple[Site, ...]:
         """Return the sites whose niceId is `text`, or else the sites with that name.

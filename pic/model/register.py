@@ -147,7 +147,9 @@ class HostEntry(HostOrPort):
         user_ids: The same for each user.
         former_names: The names that its roles and users have had, and that a source may still use.
         stored_access: `access` as it is stored, if one of its names no longer stands for just the
-            member who had it; else None. It lasts only for a run.
+            member who had it; else None. It lasts only for a run, like the next field.
+        unproven_roles: The roles whose ids have other names now, while pic has not read whether
+            the host's resource has those ids (`ownership.member_ids`).
         unmanaged: The protection that others had set when pic last read the host. It also has a
             login or rules of theirs that a hold has copied into `sso` or `access`.
         second_name_of: The host whose protection this held host would bypass. If it is unpublished,
@@ -202,6 +204,7 @@ class HostEntry(HostOrPort):
     user_ids: tuple[str, ...] = ()
     former_names: tuple[FormerName, ...] = ()
     stored_access: Access | None = field(default=None, compare=False)
+    unproven_roles: tuple[str, ...] = field(default=(), compare=False)
     unmanaged: AccessPolicy = OPEN
     withheld: bool = False
     second_name_of: str = ""
@@ -256,6 +259,11 @@ class HostEntry(HostOrPort):
     def recorded_sources(self) -> AccessAnnotations:
         """The annotations of each source that the host has its access from; empty if unknown."""
         return {**self.former_sources, **self.annotations}
+
+    @property
+    def source_hashes(self) -> set[str]:
+        """The sources that are known to have asked for the host, also behind a proxy."""
+        return {*self.recorded_sources, *(self.proxy.sources if self.proxy else ())}
 
     @property
     def has_left(self) -> bool:

@@ -149,6 +149,10 @@ class _PlannedHosts:
         # The register is written first, and Pangolin may have refused the write.
         if not self._memory.is_confirmed(live.host):
             return True
+        # Even a host that goes must show its roles, because its new name may inherit a rename.
+        entry = self._memory.register.hosts.get(live.host)
+        if entry and entry.unproven_roles:
+            return True
         planned = self._resources.get(live.host)
         return planned is not None and not self._can_trust_register(planned, live)
 

@@ -191,6 +191,14 @@ def remove(server, host):
         del server.store.private[row["siteResourceId"]]
 
 
+def reinstall(server):
+    """Delete every resource, and give the roles Devs and Ops each other's id."""
+    for number in list(server.store.resources):
+        server.store.delete_resource(number)
+    server.store.private.clear()
+    server.swaps_roles = not server.swaps_roles
+
+
 def rename(server, host, to=""):
     for row in () if host in PORTS else _rows(server.store, host):
         row["subdomain"] = to or f"old-{row['resourceId']}"

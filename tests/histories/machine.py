@@ -11,6 +11,7 @@ from tests.histories.choosing_edits import EditChooser, with_explicit
 from tests.histories.choosing_intrusions import choose_ending
 from tests.histories.choosing_protection import ProtectionChooser
 from tests.histories.choosing_reach import ReachChooser
+from tests.histories.choosing_reinstalls import with_reinstall
 from tests.histories.choosing_revocations import RevocationChooser
 from tests.histories.choosing_widenings import WideningChooser
 from tests.histories.steps import Settle
@@ -21,7 +22,16 @@ STEPS_OF_WIDENINGS = 50
 # A host has to be deployed, and then kept or held, before an edit counts.
 STEPS_OF_REVOCATIONS = 40
 # Each has a module `choosing_TOPIC`.
-TOPICS = ("reach", "protection", "edits", "widenings", "revocations", "intrusions", "accounts")
+TOPICS = (
+    "reach",
+    "protection",
+    "edits",
+    "widenings",
+    "revocations",
+    "intrusions",
+    "accounts",
+    "reinstalls",
+)
 CRASH = "the referee crashes"
 
 
@@ -69,6 +79,7 @@ def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
     rest, if their number is odd, on what strangers reach. The topic `edits` brings that setting to
     a third of the histories that lack it, and `intrusions` gives half of all histories an ending.
     `accounts` adds steps about names and rollbacks to three in eleven, and changes no other step.
+    `reinstalls` adds new ids for the roles to two others in eleven.
     """
     random = Random(f"{seed} {number}")  # noqa: S311 - it chooses steps
     chooser, length = _select_chooser(number, topics)
@@ -82,6 +93,8 @@ def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
         chosen = [*chosen, *choose_ending(random, chosen)]
     if "accounts" in topics and number % 11 in (2, 5, 10):
         chosen = with_accounts(Random(f"{seed} {number} accounts"), chosen)  # noqa: S311
+    if "reinstalls" in topics and number % 11 in (3, 7):
+        chosen = with_reinstall(Random(f"{seed} {number} reinstalls"), chosen)  # noqa: S311
     return [*chosen, Settle()]
 
 

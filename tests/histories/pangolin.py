@@ -1,5 +1,9 @@
 """A simulated Pangolin with the organisation of all histories, which bad luck can strike."""
 
+import json
+from collections.abc import Mapping
+from dataclasses import replace
+
 from dev.harness.faults import Fault
 from dev.pangolin_api import Pangolin
 from tests.histories.luck import Luck
@@ -16,16 +20,28 @@ SITES = ("home", "office")
 PROVIDERS = ("Keycloak", "Google")
 
 
+def _swap_role_ids(value, key=""):
+    """Return a JSON value in which Devs has the id of Ops, and the reverse."""
+    if isinstance(value, Mapping):
+        return {name: _swap_role_ids(item, name) for name, item in value.items()}
+    if isinstance(value, list):
+        return [_swap_role_ids(item, key) for item in value]
+    return {DEVS: OPS, OPS: DEVS}.get(value, value) if key in ("roleId", "roleIds") else value
+
+
 class Server(Pangolin):
     """It answers in this process through `handle`, and on the loopback within a `with` block.
 
     Attributes:
         kill: Ends the run that has sent a request.
+        swaps_roles: Whether the API gives Devs the id of Ops, and the reverse, as after a
+            reinstall. The store keeps the first ids, by which the referee knows each role.
     """
 
     def __post_init__(self):
         super().__post_init__()
         self.luck, self.kill = Luck(), lambda: None
+        self.swaps_roles = False
         store = self.store
         assert {name: store.role("home", name) for name in ROLES} == ROLES
         assert {name: store.user("home", name) for name in USERS} == USERS
@@ -36,7 +52,11 @@ class Server(Pangolin):
 
     def answer(self, request):
         """Let each health check pass at once, or a run would wait for it."""
+        if self.swaps_roles and b"roleIds" in request.body:
+            request = replace(request, body=json.dumps(_swap_role_ids(request.json)).encode())
         answer = super().answer(request)
+        if self.swaps_roles:
+            answer = replace(answer, body=_swap_role_ids(answer.body))
         self.report_health("healthy")
         return answer
 

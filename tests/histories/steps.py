@@ -384,6 +384,11 @@ class Restore(Step):
     """Take from that copy each resource that still exists and leads to the same namespace."""
 
 
+@step
+class Reinstall(Step):
+    """Install Pangolin again, without a resource. Devs and Ops are made in the other order."""
+
+
 # The platform team
 
 

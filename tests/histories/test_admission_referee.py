@@ -2,6 +2,7 @@
 
 import pytest
 
+from pic.planning.ownership.member_ids import MemberIndex
 from tests.histories import admissions, machine, replaying
 from tests.histories.choosing_edits import EXPLICIT
 from tests.histories.steps import (
@@ -11,6 +12,7 @@ from tests.histories.steps import (
     Fail,
     Leave,
     Namesake,
+    Reinstall,
     Remove,
     RenameHost,
     RenameRole,
@@ -62,6 +64,14 @@ NAMES = {
     "a former name keeps its member when the resource is made again": (
         [list_users(ANN), Up(), ChangeAddress(ANN, ANNA), Up(), Remove("a")],
         {"ann"},
+    ),
+    "a role keeps its hosts under another id": (
+        [Apply("red/a", DEVS), Up(), Reinstall()],
+        {"dev"},
+    ),
+    "a former name keeps its role under another id": (
+        [Apply("red/a", {"sso-roles": "Ops"}), Up(), RenameRole(), Up(), Reinstall()],
+        {"ops"},
     ),
     "a namesake from the dashboard goes": (
         [list_users(ANN), Up(), Namesake(), Edit("a", "users", ("ann.idp",)), Up(full=True)],
@@ -115,6 +125,18 @@ def test_the_referee_notices_an_heir_who_is_taken_for_an_invited_user():
             world.do(step)
         world.tenants.apply(list_users(ANN, BOB))
         world.do(Up())
+
+    assert [violation.invariant for violation in world.violations] == [1]
+
+
+@pytest.mark.slow
+def test_the_referee_notices_a_reused_id_that_is_taken_for_a_rename(monkeypatch):
+    def trust_id(_index, _host, _part, _name, stored_id):
+        return stored_id
+
+    monkeypatch.setattr(MemberIndex, "_identify_member", trust_id)
+
+    world = replaying.replay([Apply("red/a", DEVS), Up(), Reinstall(), Up()])
 
     assert [violation.invariant for violation in world.violations] == [1]
 

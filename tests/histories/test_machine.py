@@ -13,6 +13,7 @@ from tests.histories.choosing_edits import EditChooser
 from tests.histories.choosing_intrusions import choose_ending
 from tests.histories.choosing_protection import ProtectionChooser
 from tests.histories.choosing_reach import ReachChooser
+from tests.histories.choosing_reinstalls import with_reinstall
 from tests.histories.choosing_revocations import RevocationChooser
 from tests.histories.choosing_widenings import WideningChooser
 from tests.histories.exceptions import Excuse
@@ -40,6 +41,7 @@ def histories():
     woven = [troubles.woven(random, it) for it in plain]
     woven += [[*history, *choose_ending(random, history)] for history in plain[:50]]
     woven += [with_accounts(random, history) for history in plain[:50]]
+    woven += [with_reinstall(random, history) for history in plain[:50]]
     return [*(choosing.watched(random, it) for it in woven[:10]), *woven]
 
 

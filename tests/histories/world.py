@@ -272,6 +272,14 @@ class World:
             dashboard.restore(self.server.store, self._copy)
             self.referee.edited()
 
+    def _reinstall(self, _):
+        if self._operator or any(map(self.referee.renamed.is_hidden, steps.WORDS)):
+            self.trace.append("  left out, since a resource is the operator's or between two hosts")
+            return
+        dashboard.reinstall(self.server)
+        self._copy = None
+        self.referee.edited()
+
     # Bad luck
 
     def _kill(self, step):

@@ -12,7 +12,7 @@ from typing import Any
 from pic.core import lists
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.former_names import FormerName
-from pic.model.notices import Problem
+from pic.model.notices import Problem, Reason
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim, ClaimedHost, MergedHost
@@ -39,7 +39,14 @@ def find_obstacle(
     """Return why the target cannot take a resolved access; None if it can."""
     if access is NO_ACCESS:
         return None
-    if _find_history(claimed, rules, inventory) is None:
+    history = _find_history(claimed, rules, inventory)
+    if history and history.unproven_roles and access.roles:
+        message = (
+            f"sso-roles cannot be set, since the role {history.unproven_roles[0]} may have been"
+            " renamed, and pic has not read which roles the host has in Pangolin"
+        )
+        return Problem(Reason.ACCESS_NOT_MANAGED, message, claimed.host)
+    if history is None:
         slips = make_role_slips(claimed, rules, inventory)
         problems = (problem for claim in claimed.claims for problem in slips.find_problems(claim))
         return next(problems, None) or rules.check_members(access, claimed.host)
@@ -132,4 +139,4 @@ def _has_known_name(claim: Claim, rules: HostRules, history: MemberHistory) -> b
 
 def make_history(entry: HostEntry) -> MemberHistory:
     """Return the lists of a host that has an entry in the register."""
-    return MemberHistory(entry.access, entry.former_names)
+    return MemberHistory(entry.access, entry.former_names, entry.unproven_roles)

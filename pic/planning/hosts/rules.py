@@ -40,10 +40,12 @@ class MemberHistory:
     Attributes:
         deployed: The members in the register, by their present names.
         former_names: The names under which pic has deployed members who are now called otherwise.
+        unproven_roles: The deployed roles of which pic cannot tell yet whether they were renamed.
     """
 
     deployed: Access = NO_ACCESS
     former_names: tuple[FormerName, ...] = ()
+    unproven_roles: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

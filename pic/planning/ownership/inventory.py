@@ -12,7 +12,7 @@ from pic.model.access_control.former_names import FormerName
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Resource
-from pic.model.register import HostEntry
+from pic.model.register import HostEntry, hash_source
 from pic.model.spec import TunnelRef
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.owner_kinds import OWN_KINDS, USABLE, OwnerKind
@@ -124,6 +124,9 @@ class Inventory:
         for entry in self._entries_with_former_names:
             is_of_source = (entry.namespace, entry.source) == (source.home, source.owner.entry)
             if not is_of_source or source.namespace not in entry.owners:
+                continue
+            # Behind a Gateway, `entry.source` is the Gateway, which all its routes share.
+            if entry.tenants and hash_source(source.about) not in entry.source_hashes:
                 continue
             for former in entry.former_names:
                 found[former.part, former.old, former.new] = former

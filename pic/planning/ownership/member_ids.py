@@ -1,24 +1,40 @@
 """Keeps the names of the register's roles and users in step with their ids. No I/O.
 
 Planning compares names. So a run first gives each deployed member the name that its id has in the
-organisation now. Anyone may have edited the live list of a host, so that list has a say only where
-an earlier release has stored no id for an address that several accounts have.
+organisation now. A user's id is random, and always means that user. But each database numbers its
+roles from 1, so after a reinstall or a restore an id may mean another role. It proves a rename only
+while the host's own resource has that role. Otherwise the stored name decides.
+
+Anyone may have edited the live list of a host, so that list adds nobody. It chooses an account only
+where an earlier release has stored no id for an address that several accounts have.
 """
 
-from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from pic.model.access_control.former_names import FormerName, select_deployed
 from pic.model.access_control.policy import MEMBERS, Part
+from pic.model.plan import LiveResource
 from pic.model.published import Members, Published
 from pic.model.register import HostEntry, Register
+from pic.model.resource_id import ResourceId
 
 
 class MemberIndex:
-    """The names and ids of an organisation's roles and users, as far as a run has listed them."""
+    """The names and ids of an organisation's roles and users, as far as a run has listed them.
 
-    def __init__(self, published: Published | None = None) -> None:
+    Args:
+        published: What the run has read of the organisation.
+        own_lives: The resources of the stack, which may prove that a role was renamed.
+    """
+
+    def __init__(
+        self, published: Published | None = None, own_lives: Iterable[LiveResource] = ()
+    ) -> None:
+        self._own_resources: dict[str, list[ResourceId]] = defaultdict(list)
+        for live in own_lives:
+            self._own_resources[live.former_host or live.host].append(live.pangolin_id)
         self._names: dict[Part, dict[str, str]] = {}
         self._published = published
         members = published.members if published else None
@@ -49,6 +65,9 @@ class MemberIndex:
             if names := getattr(entry.access, part):
                 stored = old.index_member_ids(part) if old else {}
                 ids = {name: self._ids[part].get(name) or stored.get(name, "") for name in names}
+                if old and part is Part.ROLES:
+                    # The next run needs these ids to tell whether the roles were renamed.
+                    ids |= {name: stored[name] for name in old.unproven_roles if name in ids}
                 entry = entry.with_members(part, ids)
         return replace(entry, former_names=select_deployed(entry.former_names, entry.access))
 
@@ -60,21 +79,44 @@ class MemberIndex:
             for former in self._update_former_names(entry, part)
         }
         stored_access = entry.stored_access
+        unproven = []
         for name, stored_id in self._list_deployed_ids(entry, part):
             id_of_name = self._ids[part].get(name, "")
-            member_id = stored_id or id_of_name
+            if not id_of_name or stored_id not in ("", id_of_name):
+                stored_access = stored_access or entry.access
+            member_id = self._identify_member(entry.host, part, name, stored_id)
+            if member_id is None:
+                unproven.append(name)
+                ids[name] = stored_id
+                continue
             # A member who has gone keeps the name, so an account that is made again takes over.
             present = self._names[part].get(member_id, name)
             ids[present] = member_id
             if present != name and not self._fits_only(name, part, present):
                 former_names[part, (name,), present] = FormerName(part, (name,), present, member_id)
-            if not id_of_name or id_of_name != member_id:
-                stored_access = stored_access or entry.access
         if ids:
             entry = entry.with_members(part, dict(sorted(ids.items())))
         return replace(
-            entry, former_names=tuple(sorted(former_names.values())), stored_access=stored_access
+            entry,
+            former_names=tuple(sorted(former_names.values())),
+            stored_access=stored_access,
+            unproven_roles=(*entry.unproven_roles, *unproven),
         )
+
+    def _identify_member(self, host: str, part: Part, name: str, stored_id: str) -> str | None:
+        """Return the present id of a member whom a host's entry has; empty if nothing tells it.
+
+        The result is None if that depends on a resource whose roles pic has not read.
+        """
+        id_of_name = self._ids[part].get(name, "")
+        if part is Part.USERS or self._names[part].get(stored_id) == name:
+            return stored_id or id_of_name
+        if stored_id not in self._names[part] or self._published is None:
+            return id_of_name
+        role_lists = list(map(self._published.get_role_ids, self._own_resources.get(host, ())))
+        if any(int(stored_id) in role_ids for role_ids in role_lists if role_ids):
+            return stored_id
+        return None if None in role_lists else id_of_name
 
     def _list_deployed_ids(self, entry: HostEntry, part: Part) -> Iterator[tuple[str, str]]:
         """Yield each stored name with its id, which is empty if nothing tells it."""
@@ -103,8 +145,11 @@ class MemberIndex:
             if former.part is not part:
                 yield former
                 continue
-            member_id = former.id or entry.index_member_ids(part).get(former.new)
-            member_id = member_id or self._ids[part].get(former.new, "")
+            stored_id = former.id or entry.index_member_ids(part).get(former.new, "")
+            member_id = self._identify_member(entry.host, part, former.new, stored_id)
+            if member_id is None:
+                yield former
+                continue
             present = self._names[part].get(member_id)
             if present and not any(self._fits_only(old, part, present) for old in former.old):
                 yield replace(former, new=present, id=member_id)

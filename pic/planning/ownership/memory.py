@@ -452,6 +452,7 @@ def _make_renamed_entry(old: HostEntry, host: str) -> HostEntry:
         user_ids=old.user_ids,
         former_names=old.former_names,
         stored_access=old.stored_access,
+        unproven_roles=old.unproven_roles,
         unmanaged=old.unmanaged,
         withheld=old.withheld,
         shared=old.shared,

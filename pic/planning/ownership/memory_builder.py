@@ -28,7 +28,7 @@ from pic.planning.ownership.other_stacks import (
     Entry,
     find_other_stacks,
 )
-from pic.planning.ownership.owner_kinds import OwnerKind, Ownership
+from pic.planning.ownership.owner_kinds import USABLE, OwnerKind, Ownership
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings
 
@@ -43,7 +43,12 @@ def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings
         _with_awaited_entries(snapshot.state.carried, snapshot) if snapshot.state else NO_REGISTER
     )
     adopted = (registers or {}).get(ownership.earlier)
-    members = MemberIndex(snapshot.published)
+    own_lives = (
+        live
+        for live in snapshot.live
+        if live.is_observed and ownership.classify_by_labels(live) in USABLE
+    )
+    members = MemberIndex(snapshot.published, own_lives)
     if adopted:
         adopted = members.follow_renames(_with_awaited_entries(adopted, snapshot))
     # The state fills the gaps of the register. The live hosts show which entries wrongly say
@@ -255,7 +260,7 @@ def _drop_undone_logins(register: Register, snapshot: Snapshot, ownership: Owner
         # Under a shared policy, the entry does not tell who has asked for the login.
         if entry is None or not entry.unmanaged.sso or entry.unmanaged.shared:
             continue
-        is_off = not (live.spec.http.sso or live.policy.shared or live.read_failure)
+        is_off = not (live.spec.http.sso or live.policy.shared or live.read_failure or live.is_bare)
         if is_off and live.is_observed and ownership.classify_by_labels(live) is OwnerKind.OURS:
             by_others = replace(entry.unmanaged, sso=False)
             corrected[live.host] = replace(entry, sso=False, unmanaged=by_others)

@@ -47,6 +47,7 @@ _UNVERSIONED = (
     "user_ids",
     "former_names",
     "stored_access",
+    "unproven_roles",
     "unmanaged",
     "second_name_of",
     "bypassed",
@@ -187,7 +188,8 @@ class RegisterBuilder:
             previous[host] = with_protection_by_others(previous[host], self.removed_access[host])
         planned = {host: self._make_host_entry(resource) for host, resource in resources.items()}
         for host, withheld in self.withheld.items():
-            planned[host] = self._make_withheld_entry(withheld, is_live=host in resources)
+            is_live = host in resources and bool(resources[host].spec.targets)
+            planned[host] = self._make_withheld_entry(withheld, is_live=is_live)
         for host, entry in planned.items():
             planned[host] = self.members.with_ids(entry, old.hosts.get(host))
         planned.update(self.closed)
@@ -409,9 +411,9 @@ class RegisterBuilder:
     def _make_withheld_entry(self, withheld: Withheld, *, is_live: bool) -> HostEntry:
         """Return the entry of a withheld host. It has the approved protection, not the deployed.
 
-        `is_live` is true if the host stays published with a block, and false if it is unpublished.
-        An unpublished host has no resource, so only the entry's `unmanaged` remembers the
-        protection that others had set.
+        `is_live` is true if the host stays published with a block, and false if it has no resource
+        or no backend. Then only the entry's `unmanaged` remembers the protection that others had
+        set.
         """
         entry = self._make_host_entry(withheld.resource)
         approved = withheld.approved

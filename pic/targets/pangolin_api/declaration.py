@@ -20,7 +20,7 @@ from pic.targets.pangolin_api import access, members, sites
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.client.errors import make_invalid_error
 from pic.targets.pangolin_api.client.model import Wanted
-from pic.targets.pangolin_api.host import get_new_host_name
+from pic.targets.pangolin_api.host import PangolinHost, get_new_host_name
 from pic.targets.pangolin_api.provider import inputs
 from pic.targets.pangolin_api.provider.resource import ENDS_BLOCK, KEEPS_CREDENTIALS, UNREAD
 
@@ -190,6 +190,9 @@ def _build_wanted_resource(resource: Resource, rows: _Rows, live: LiveResource |
             f"host {host}: its {missing} is no longer in the organisation. Run pic again"
         )
     parts = members.with_provider_id(spec.access, published, detail)
+    if parts.roles and isinstance(live, PangolinHost) and live.has_unproven_roles:
+        # Neither the names nor the stored ids are known to mean the roles that the host has.
+        parts = replace(parts, roles=None)
     return Wanted(
         host=host,
         nice_id=_choose_nice_id(resource, host, rows, live),

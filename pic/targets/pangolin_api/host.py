@@ -27,6 +27,7 @@ class PangolinHost(LiveResource):
         read_at: When the oldest of the parts that were read was read, in RFC 3339.
         remembered_at: When a deployment last compared the other parts with the register.
         members: The roles and users of the organisation; None if pic has not asked for them.
+        has_unproven_roles: Whether its roles are unread, and one of them may have been renamed.
     """
 
     found: AccessPolicy | None = None
@@ -36,6 +37,7 @@ class PangolinHost(LiveResource):
     read_at: str = field(default="", compare=False)
     remembered_at: str = field(default="", compare=False)
     members: Members | None = field(default=None, compare=False, repr=False)
+    has_unproven_roles: bool = False
 
     kind = IN_PANGOLIN
     is_observed = True

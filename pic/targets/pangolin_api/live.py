@@ -212,6 +212,7 @@ def convert_row(
         read_at=read_at,
         remembered_at=published.deep_read,
         members=published.members,
+        has_unproven_roles=bool(entry.unproven_roles) and published.get_role_ids(row.id) is None,
     )
 
 

@@ -15,6 +15,7 @@ from pic.model.pass_through import SSO_PROVIDER
 from pic.model.published import BY_ID, Detail, Members, Published, fold_user_name
 from pic.planning.hosts.rules import MemberHistory, ResolvedMembers
 from pic.planning.sources.access_values import ADMIN
+from pic.planning.sources.annotations import format_first_names
 from pic.targets.pangolin_api.client.responses import format_action_label
 
 _MOST_NAMES = 10
@@ -55,7 +56,7 @@ def resolve_members(
         if not names:
             continue
         members = published.members if published else None
-        if members and part in members.unread:
+        if members and (part in members.unread or (part is Part.ROLES and history.unproven_roles)):
             members = None
         if renamed := list(_select_former_names(names, part, history, members)):
             followed += renamed
@@ -143,8 +144,8 @@ def _select_unknown_names(names: Sequence[str], part: str, members: Members) -> 
 
 
 def _format_names(names: Sequence[str]) -> str:
-    text = ", ".join(names[:_MOST_NAMES])
-    return f"{text} and {len(names) - _MOST_NAMES} more" if len(names) > _MOST_NAMES else text
+    """Join names as an annotation needs them. Without quotes, YAML takes `#ID` for a comment."""
+    return format_first_names([f'"{name}"' if name.startswith(BY_ID) else name for name in names])
 
 
 def _with_list(access: Access, part: str, names: tuple[str, ...]) -> Access:
@@ -186,13 +187,15 @@ def _describe_unusable_names(access: Access, members: Members, org: str) -> Iter
 
 
 def _describe_accounts(name: str, members: Members) -> str:
-    """Return a spelling that works for each account that a name fits. An id gets its username."""
-    usernames = {user.id: user.username for user in members.users}
+    """Return a spelling that works for each account that a name fits, and whose account it is."""
+    users = {user.id: user for user in members.users}
     spellings = []
     for user_id in members.find_user_ids(name)[:_MOST_NAMES]:
         spelling = members.user_names[user_id]
         if spelling.startswith(BY_ID):
-            spelling = f'"{spelling}" (the account with the username {usernames[user_id]})'
+            user = users[user_id]
+            account = f"the {user.origin} account" if user.origin else "the account"
+            spelling = f'"{spelling}" ({account} with the username {user.username})'
         spellings.append(spelling)
     return " or ".join(spellings)
 

@@ -103,8 +103,9 @@ def parse_role(row: Raw) -> Role:
 def parse_user(row: Raw) -> User:
     """Parse a row of the list of users; the organisation and a resource name the id differently."""
     name = "userId" if "userId" in row else "id"
+    origin = "local" if row.get("type") == "internal" else as_str(row.get("idpName"))
     return User(
-        require_identifier(row, name), as_str(row.get("email")), as_str(row.get("username"))
+        require_identifier(row, name), as_str(row.get("email")), as_str(row.get("username")), origin
     )
 
 

@@ -96,13 +96,18 @@ def test_a_hold_keeps_the_list_and_its_digest(lab, held):
     assert (deploy(lab, TEAM).code, list_members(lab)) == (0, {DEVS, OPS, ANN, BOB})
 
 
-def test_a_resource_that_was_deleted_in_the_dashboard_comes_back(lab):
+@pytest.mark.parametrize(
+    ("runs_between", "roles"), [(1, {DEVS, OPS}), (0, {DEVS})], ids=["learnt", "unproven"]
+)
+def test_a_resource_that_was_deleted_in_the_dashboard_comes_back(lab, runs_between, roles):
     rename_role(lab)
+    for _ in range(runs_between):
+        lab.up()
     remove_user(lab)
     dashboard.remove(lab.server, "a")
 
     for _ in range(2):
-        assert (lab.up().code, list_members(lab)) == (0, {DEVS, OPS, BOB})
+        assert (lab.up().code, list_members(lab)) == (0, {*roles, BOB})
 
 
 def test_a_role_from_the_dashboard_does_not_become_part_of_the_list(lab):
