@@ -346,8 +346,9 @@ def _make_widening_hold(
     drops_credential = bool(policy.credentials.keys() - in_force.credentials.keys())
     ends_itself = drops_credential and not find_widenings_to_approve(in_force, wanted)
     can_be_written = policy.private == in_force.private and not find_widenings(allowed, in_force)
-    # Without a resource nobody gets in now, so a way in that only the register has must not open.
-    opens_from_memory = live is None and bool(find_widenings(wanted, in_force))
+    # Without a backend nobody gets in now, so a way in that only the register has must not open.
+    serves_nobody = live is None or live.is_bare
+    opens_from_memory = serves_nobody and bool(find_widenings(wanted, in_force))
     if can_be_written and not ends_itself and not opens_from_memory:
         return Hold(declared)
     # pic cannot write an access that is as narrow as the allowed one, so it withholds the host.
@@ -361,7 +362,9 @@ def _make_widening_hold(
     # Should someone lift the block, visitors of a host that had a login still meet one.
     needs_login = allowed.has_login and not in_force.has_login
     http = replace(spec.http, block_access=True, sso=spec.http.sso or needs_login)
-    blocked = replace(declared, spec=replace(spec, http=http))
+    # A resource without backends gets none, so the next run still knows that it has served nobody.
+    backends = () if live.is_bare else spec.targets
+    blocked = replace(declared, spec=replace(spec, http=http, targets=backends))
     return Hold(blocked, Withheld(blocked, replace(policy, private=in_force.private)))
 
 

@@ -87,8 +87,10 @@ class HostSubject:
         During a move, it leaves out the credentials that an unconfirmed write was meant to remove.
         """
         entry = self.entry
-        if self.live and self.planned and not self.is_confirmed:
-            entry = write_notes.without_withdrawn_protection(entry, self.live, self.planned)
+        # A resource without backends serves nobody, so what it lacks excuses no loss.
+        serving = self.live if self.live and not self.live.is_bare else None
+        if serving and self.planned and not self.is_confirmed:
+            entry = write_notes.without_withdrawn_protection(entry, serving, self.planned)
         policy = effective_access.compute_approved_policy(
             entry, self.objects, is_confirmed=self.is_confirmed
         )
@@ -99,10 +101,8 @@ class HostSubject:
                 policy = policy.with_part(Part(credential), None)
         if self.live and self.planned:
             policy = effective_access.with_adopted_rules(policy, entry, self.live, self.planned)
-            if not self.is_confirmed:
-                policy = effective_access.without_withdrawn_rules(
-                    policy, entry, self.live, self.planned
-                )
+        if serving and self.planned and not self.is_confirmed:
+            policy = effective_access.without_withdrawn_rules(policy, entry, serving, self.planned)
         return policy
 
     def compare_access(self, resource: Resource) -> tuple[AccessPolicy, AccessPolicy]:

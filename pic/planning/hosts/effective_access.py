@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from pic.model import formats
 from pic.model.access_control.access import DENY, AccessRule
-from pic.model.access_control.policy import OPEN, AccessPolicy, Part
+from pic.model.access_control.policy import OPEN, SECRETS, AccessPolicy, Part
 from pic.model.access_control.rule_lists import Rules
 from pic.model.access_control.widening import (
     find_widenings,
@@ -91,6 +91,8 @@ def compute_approved_policy(
     if not objects:
         return _with_possible_rules(entry.policy, entry.unmanaged.rules)
     in_force = compute_live_policy(objects[0])
+    if objects[0].is_bare:
+        in_force = _with_remembered_protection(in_force, entry.unmanaged)
     set_by_pic = _with_possible_rules(entry.declared, in_force.rules)
     # During a hold, pic may have set a block or a login in place of a protection that it cannot
     # write (`withheld`). Those are temporary, so they do not count. But pic sets such a login only
@@ -119,6 +121,19 @@ def compute_approved_policy(
         widest = replace(widest, rules=with_denials(set_by_pic.rules, live_rules))
     # `offered` means that someone else made the resource, and `pic:takeOver` names its host.
     return _compute_takeover_policy(in_force, widest) if objects[0].offered else widest
+
+
+def _with_remembered_protection(live: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:
+    """Return the policy of a resource without backends, with the protections that it has lost.
+
+    Nobody gets in there, so it is pic's write that would open the host, as for a missing resource.
+    """
+    lacking = [
+        part
+        for part in (Part.RULES, Part.EMAILS, *SECRETS)
+        if getattr(live, part) == getattr(OPEN, part) != getattr(remembered, part)
+    ]
+    return live.with_parts_from(remembered, lacking)
 
 
 def without_withdrawn_rules(
