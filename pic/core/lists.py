@@ -11,16 +11,19 @@ Spaces separate nothing, because the names of roles and sites may have some.
 
 import json
 import re
+from collections.abc import Iterator
 
 # The limit keeps the time linear for a text that is full of quotes which never close.
 _QUOTED = r""" "(?>(?:[^"\\\n]|\\.){0,320})" | '(?>(?:[^'\n]|''){0,320})' """
 # `C# team` and `Team #1` are names. `#- home` is an item that is commented out.
 _COMMENT = r"(?<!\S)\#(?![^\s-])"
 _IN_QUOTES = re.compile(_QUOTED, re.VERBOSE)
-_IN_BRACKETS = re.compile(rf"\[ ((?>(?:{_QUOTED} | [^\[\]])*)) \] (?:\s+\#.*)?", re.VERBOSE)
+_IN_BRACKETS = re.compile(rf"\[ ((?>(?:{_QUOTED} | [^\[\]])*)) \] (\s+\#.*)?", re.VERBOSE)
 _TOKEN = re.compile(
     rf"{_COMMENT}.* | -(?!\S) | ((?:{_QUOTED} | [^\s,]) (?>(?:(?!{_COMMENT})[^,\n])*))", re.VERBOSE
 )
+# In YAML, each # after a space begins a comment, unless it is within quotes.
+_QUOTED_OR_YAML_COMMENT = re.compile(rf"(?<![^\s,\[]) ({_QUOTED}) | (?<!\S)\#.*", re.VERBOSE)
 
 
 def split_items(text: str) -> list[str]:
@@ -28,6 +31,35 @@ def split_items(text: str) -> list[str]:
     bracketed = _IN_BRACKETS.fullmatch(text.strip())
     tokens = _TOKEN.findall(bracketed[1] if bracketed else text)
     return [_unquote_item(token.strip()) for token in tokens if token]
+
+
+def find_doubtful_comments(text: str, *, is_yaml: bool = False) -> list[str]:
+    """Return the comments of a list that may have swallowed later items.
+
+    YAML joins the lines below `>-`, so a comment there runs on to the end of the text, or to the
+    next empty line. `is_yaml` says that a YAML parser reads the list, and not `split_items`.
+    """
+    text = text.strip()
+    doubtful = []
+    for start, comment in _find_comments(text, is_yaml=is_yaml):
+        line_before = text[text.rfind("\n", 0, start) + 1 : start]
+        follows_item = bool(line_before.strip(" \t-["))
+        if "\n" not in text or (follows_item and ("," in comment or " - " in comment)):
+            doubtful.append(comment.rstrip())
+    return doubtful
+
+
+def _find_comments(text: str, *, is_yaml: bool) -> Iterator[tuple[int, str]]:
+    """Yield the position and the text of each comment."""
+    if "#" not in text:
+        return
+    bracketed = None if is_yaml else _IN_BRACKETS.fullmatch(text)
+    start, end = bracketed.span(1) if bracketed else (0, len(text))
+    for token in (_QUOTED_OR_YAML_COMMENT if is_yaml else _TOKEN).finditer(text[start:end]):
+        if token[1] is None and token[0].startswith("#"):
+            yield start + token.start(), token[0]
+    if bracketed and (last := (bracketed[2] or "").lstrip()):
+        yield len(text) - len(last), last
 
 
 def format_with_commas(text: str) -> str:

@@ -484,10 +484,11 @@ class Reason(StrEnum):
         "NotInFiles",
         "pic is reading manifest files, and an Ingress refers to an object that they lack, such"
         " as a Service. The files do have other objects of that kind. pic assumes that the missing"
-        " object exists in the cluster.",
+        " object exists in the cluster. Files also do not show whether a host was public before"
+        " pic:defaultLogin was set.",
         "Nothing, if the object exists in the cluster. Otherwise add it to the files. If your"
         " files should have every object, pass --complete, and pic treats an Ingress with a"
-        " missing object as broken.",
+        " missing object as broken. To see which hosts have a login, run pic status.",
     )
     NOT_RENDERED = _declare_normal(
         "NotRendered",
@@ -779,12 +780,13 @@ class Reason(StrEnum):
     )
     RULE_DOUBTFUL = _declare_normal(
         "RuleDoubtful",
-        "A rule probably does something else than you mean. `allow country NL` lets every"
-        " stranger in that country skip the login, and `deny path /admin*` does not refuse"
-        " `/admin/users`. `/admin,/metrics` is one path, and not two. A rule has no effect below"
-        " another that covers it, and Pangolin's versions disagree on a path with `%20` or `..`."
-        " pic deploys the rule as it is written.",
-        "Write the rules that the message shows, unless you mean the rule as it is.",
+        "A rule or a list probably does something else than you mean. `allow country NL` lets"
+        " every stranger in that country skip the login, `deny path /admin*` does not refuse"
+        " `/admin/users`, and `deny path /` refuses only the home page. `/admin,/metrics` is one"
+        " path, and not two. A rule has no effect below another that covers it, and Pangolin's"
+        " versions disagree on a path with `%20` or `..`. Below `>-`, a comment swallows the later"
+        " rules, roles, users, addresses or DNS names. pic reads the list as it is written.",
+        "Write what the message shows, unless you mean the list as it is.",
     )
     RULES_ONLY_ALLOW = _declare_warning(
         "RulesOnlyAllow",

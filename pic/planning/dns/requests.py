@@ -24,7 +24,7 @@ from pic.model.snapshot import Snapshot
 from pic.planning.desired import RefusedClaim
 from pic.planning.dns.addresses import NoAddressError, ProxyAddresses, Statuses, UnreadStatusError
 from pic.planning.notice_log import DnsName, NoticeLog
-from pic.planning.sources import annotations, selection
+from pic.planning.sources import annotations, list_comments, selection
 from pic.planning.sources.annotations import MOST_SHOWN, Key, Switch
 from pic.planning.sources.look_alikes import LookAlikes, simplify_name
 from pic.settings.fields import FROM_STATUS
@@ -322,6 +322,7 @@ def _collect_source_requests(
     if register not in (Switch.ON, Switch.UNREADABLE):
         return
     notices.add(ingress, *annotations.find_yaml_problems(ingress))
+    notices.add(ingress, *list_comments.check_list(HOSTS, ingress.annotations.get(HOSTS) or ""))
     hosts, refused = _parse_hosts(ingress, statuses, settings)
     # Problems with its hosts do not matter while it is unclear which records it requests.
     addresses: tuple[str, ...] | Problem | None = annotation_problem

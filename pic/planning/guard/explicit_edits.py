@@ -218,7 +218,7 @@ class ExplicitEdits:
                 objection = self._find_wish(host.planned, wanted, edits)
             if objection:
                 return objection
-        return None
+        return plain_meaning.find_doubted_loss(before, wanted, self._list_sources(name))
 
     def _find_obstacle(
         self, host: HostSubject, planned: Resource, live: LiveResource
@@ -396,16 +396,24 @@ def _find_accident(widening: Widening, edits: Sequence[_Edit]) -> Objection | No
     """Return why a widening may be an accident; None if only a deliberate edit has caused it."""
     others = [edit for edit in edits if not edit.asks_for(widening)]
     if len(others) == len(edits):
-        if widening.ends_login and any(edit.new.get(SSO) == SWITCH_OFF for edit in edits):
-            return PlainObjection.SSO_OFF_IS_NO_EDIT
-        if widening.ends_login:
-            return PlainObjection.SSO_NOT_OFF
-        if widening.part is Part.BLOCKED:
-            return PlainObjection.BLOCK_NOT_OFF
-        return PlainObjection.NOT_EDITED
+        return _explain_missing_edit(widening, edits)
     if any(edit.may_widen_by_accident for edit in others):
         return PlainObjection.OTHER_SOURCE_CHANGED
     return None
+
+
+def _explain_missing_edit(widening: Widening, edits: Sequence[_Edit]) -> Objection:
+    """Return the objection to a widening that no edit asks for."""
+    if widening.ends_login:
+        if any(edit.new.get(SSO) == SWITCH_OFF for edit in edits):
+            return PlainObjection.SSO_OFF_IS_NO_EDIT
+        return PlainObjection.SSO_NOT_OFF
+    if widening.part is Part.BLOCKED:
+        # A waiting host keeps its old record, which lacks a block that was set meanwhile.
+        if any(edit.is_by_owner and edit.new.get(BLOCK) == SWITCH_OFF for edit in edits):
+            return PlainObjection.BLOCK_OFF_IS_NO_EDIT
+        return PlainObjection.BLOCK_NOT_OFF
+    return PlainObjection.NOT_EDITED
 
 
 def _overrides_dashboard(

@@ -38,6 +38,7 @@ class PlainObjection(Enum):
     # The widening may be an accident.
     SSO_OFF_IS_NO_EDIT = auto()
     SSO_NOT_OFF = auto()
+    BLOCK_OFF_IS_NO_EDIT = auto()
     BLOCK_NOT_OFF = auto()
     NOT_EDITED = auto()
     OTHER_SOURCE_CHANGED = auto()
@@ -69,6 +70,14 @@ class IneffectiveRule:
 
 
 @dataclass(frozen=True, slots=True)
+class DoubtedLoss:
+    """A `deny` or `pass` that an edit takes away, and the new doubt that the edit brings."""
+
+    rule: AccessRule
+    doubt: str
+
+
+@dataclass(frozen=True, slots=True)
 class SeemingRestriction:
     """A rule that seems to replace the login, but keeps nobody out."""
 
@@ -88,6 +97,7 @@ Objection = (
     | AmbiguousPathRule
     | BroadAllowRule
     | IneffectiveRule
+    | DoubtedLoss
     | SeemingRestriction
     | UnappliedProtection
 )
@@ -130,6 +140,11 @@ def describe_objection(objection: Objection) -> str:  # noqa: C901, PLR0911, PLR
             return f'{SSO}: "false" counts only as a new value on an existing object of the owner'
         case PlainObjection.SSO_NOT_OFF:
             return f'no annotation sets {SSO} to "false"'
+        case PlainObjection.BLOCK_OFF_IS_NO_EDIT:
+            return (
+                f'{BLOCK}: "false" counts only if the owner\'s "true" was deployed while the host'
+                " had no held change and no error"
+            )
         case PlainObjection.BLOCK_NOT_OFF:
             return f'the owner has not changed {BLOCK} from "true" to "false"'
         case PlainObjection.NOT_EDITED:
@@ -150,6 +165,8 @@ def describe_objection(objection: Objection) -> str:  # noqa: C901, PLR0911, PLR
             return f"{rule} lets strangers skip the login, unlike {rule.behind_login}"
         case IneffectiveRule(rule, allow):
             return f"{rule} would have no effect below {allow}"
+        case DoubtedLoss(rule, doubt):
+            return f"the edit takes away {rule}, and brings a doubt (RuleDoubtful): {doubt}"
         case SeemingRestriction(rule):
             return (
                 f"{rule} looks like a restriction, but only a list of addresses that ends with"

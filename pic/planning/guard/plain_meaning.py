@@ -1,5 +1,6 @@
 """Says whether a widening goes further than the plain meaning of its annotation. No I/O."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 from pic.model.access_control import rule_proof
@@ -9,13 +10,18 @@ from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
 from pic.model.access_control.rule_lists import Rules
 from pic.model.access_control.shadowed_rules import find_newly_shadowed_rules
 from pic.model.access_control.widening import Widening
+from pic.model.ingress import Ingress
 from pic.planning.guard.objections import (
     AmbiguousPathRule,
     BroadAllowRule,
+    DoubtedLoss,
     IneffectiveRule,
     Objection,
     PlainObjection,
 )
+from pic.planning.hosts import rule_doubts
+from pic.planning.hosts.effective_access import widens_rules
+from pic.planning.sources import list_comments
 
 # The kinds of rule that people use for an exception to a login, such as an office or a webhook.
 _KINDS_OF_EXCEPTIONS = ("ip", "cidr", "path")
@@ -39,6 +45,25 @@ def find_excess(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) 
         return PlainObjection.OPENS_PRIVATE_HOST
     if widening.part is Part.RULES:
         return _find_excess_of_rules(replace(before, blocked=False, enabled=True), served)
+    return None
+
+
+def find_doubted_loss(
+    before: AccessPolicy, wanted: AccessPolicy, sources: Sequence[Ingress]
+) -> Objection | None:
+    """Return an objection if an edit takes away a `deny` or `pass`, and brings a new doubt."""
+    lost = [rule for rule in before.rules if rule.action != ALLOW and rule not in wanted.rules]
+    if not (lost and widens_rules(wanted, before.rules, wanted.rules)):
+        return None
+    swallowed = {rule for source in sources for rule in list_comments.find_swallowed_rules(source)}
+    for rule in lost:
+        if rule in swallowed:
+            return DoubtedLoss(rule, "a comment may have swallowed that rule")
+    older_doubts = rule_doubts.find_doubts(before.rules, has_login=before.has_login)
+    doubted_before = {rule for doubt in older_doubts for rule in doubt.rules}
+    for doubt in rule_doubts.find_doubts(wanted.rules, has_login=wanted.has_login):
+        if not doubted_before.issuperset(doubt.rules):
+            return DoubtedLoss(lost[0], doubt.message)
     return None
 
 

@@ -3,10 +3,15 @@
 import json
 import re
 from collections.abc import Iterable, Iterator
+from typing import NamedTuple
 
 from pic.model.access_control import rule_paths, rule_proof
-from pic.model.access_control.access import DENY, AccessRule
-from pic.model.access_control.policy import DENY_EVERY_ADDRESS
+from pic.model.access_control.access import ALLOW, DENY, AccessRule
+from pic.model.access_control.policy import (
+    DENY_EVERY_ADDRESS,
+    is_exhaustive,
+    select_reachable_rules,
+)
 from pic.model.access_control.rule_kinds import Trait
 from pic.model.access_control.rule_lists import Rules
 from pic.model.access_control.shadowed_rules import find_shadowed_rules
@@ -19,49 +24,96 @@ _OPEN_END = re.compile(r"\(?/?(\.?\*\*?|\.\+)\)?\$?$")
 _UNWRITABLE = re.compile(r"[^-\w.~&=+!$'();:@]+", re.ASCII)
 # A comma or a semicolon before another path or at the end, perhaps with that path's opening quote.
 _SEPARATOR = re.compile(r"[,;]'?(?=/|$)")
+_HIDDEN_FILES = "/.*"
+_UNSPECIFIED_ADDRESSES = ("0.0.0.0", "0.0.0.0/32", "::", "::/128")  # noqa: S104 - values of rules
 
 
-def describe_doubts(rules: Rules, *, has_login: bool) -> Iterator[str]:
-    """Yield a message on each doubtful rule of a host, with the rules that were probably meant."""
+class RuleDoubt(NamedTuple):
+    """Some rules of a list that pic doubts, and a message with the rules that were likely meant."""
+
+    rules: Rules
+    message: str
+
+
+def find_doubts(rules: Rules, *, has_login: bool) -> Iterator[RuleDoubt]:
+    """Yield every doubt about the rules of a host."""
     if has_login:
-        yield from _describe_skipped_login(rules)
-    yield from describe_unreliable_rules(rules, has_login=has_login)
-    for position, rule in enumerate(rules):
-        meant = _guess_denied_folder(rule)
-        if meant is None:
-            continue
-        with_meant = (*rules[:position], meant, *rules[position:])
-        is_covered = rule_proof.admits_no_more(with_meant, rules, may_have_login=True)
-        if meant not in rules and not is_covered:
-            yield (
-                f"{rule} does not refuse every path below {meant.value.removesuffix('/*')}, because"
-                " a * within a segment ends at the next slash, and a dot is only a dot. To refuse"
-                f" those paths, add {meant}"
-            )
+        yield from _find_skipped_login(rules)
+    yield from find_unreliable_rules(rules, has_login=has_login)
+    yield from _find_seeming_folders(rules)
+    yield from _find_seeming_endings(rules)
 
 
-def describe_unreliable_rules(rules: Rules, *, has_login: bool) -> Iterator[str]:
-    """Yield a message on the rules that may match other requests than they seem to, or none."""
+def find_unreliable_rules(rules: Rules, *, has_login: bool) -> Iterator[RuleDoubt]:
+    """Yield the doubts about rules that may match other requests than they seem to, or none."""
     for rule in rules:
         if rule.depends_on_version:
-            yield f"{_describe_readings(rule)}. {_advise_plain_path(rule)}"
+            yield RuleDoubt((rule,), f"{_describe_readings(rule)}. {_advise_plain_path(rule)}")
         if _has_separator(rule):
-            yield (
+            message = (
                 f"{rule} has only one path, because Pangolin takes a comma or a semicolon for a"
                 f" part of it. {_advise_separate_rules(rule)}"
             )
+            yield RuleDoubt((rule,), message)
     shadowed = find_shadowed_rules(rules, has_login=has_login)
     for earlier in dict.fromkeys(shadowed.values()):
-        below = [rule for rule in shadowed if shadowed[rule] == earlier]
+        below = tuple(rule for rule in shadowed if shadowed[rule] == earlier)
         names = format_first_names(list(map(str, below)))
         advice = f"Move {names} above that rule"
         # If both match the same requests, another order would only turn the problem round.
         if earlier in find_shadowed_rules((*below, earlier), has_login=has_login):
             advice = "Remove the rule that you do not mean"
-        yield (
+        message = (
             f"no request gets to {names}, because the first rule that matches decides, and"
             f" {earlier} stands above. {advice}"
         )
+        yield RuleDoubt(below, message)
+
+
+def _find_seeming_folders(rules: Rules) -> Iterator[RuleDoubt]:
+    """Yield a doubt for each `deny` or `pass` that leaves open a part of the folder it names."""
+    for position, rule in enumerate(rules):
+        meant = _guess_folder_rule(rule)
+        if meant is None or meant in rules:
+            continue
+        with_meant = (*rules[:position], meant, *rules[position:])
+        if rule_proof.admits_no_more(with_meant, rules, may_have_login=True):
+            continue
+        effect = "refuse" if rule.action == DENY else "require the login for"
+        message = (
+            f"{rule} does not {effect} every path below {meant.value.removesuffix('/*')}, because"
+            f" a * within a segment ends at the next slash, and a dot is only a dot. To {effect}"
+            f" those paths, add {meant}"
+        )
+        yield RuleDoubt((rule,), message)
+
+
+def _find_seeming_endings(rules: Rules) -> Iterator[RuleDoubt]:
+    """Yield a doubt for each `deny` below some exceptions that only looks like "everyone else"."""
+    if is_exhaustive(select_reachable_rules(rules)):
+        return
+    for position, rule in enumerate(rules):
+        exceptions = [earlier for earlier in rules[:position] if earlier.action != DENY]
+        if rule.value == _HIDDEN_FILES:
+            # Below `allow path /.well-known/*`, it rightly refuses the other hidden files.
+            exceptions = [earlier for earlier in exceptions if not earlier.value.startswith("/.")]
+        if exceptions and (fitting := _describe_seeming_ending(rule)):
+            message = (
+                f"{rule} refuses only {fitting}, and not everyone else. To refuse all other"
+                " visitors, end the rules with deny cidr 0.0.0.0/0 and deny cidr ::/0"
+            )
+            yield RuleDoubt((rule,), message)
+
+
+def _describe_seeming_ending(rule: AccessRule) -> str:
+    """Return what a `deny` fits that looks as if it fitted every request; else ""."""
+    if rule.action != DENY:
+        return ""
+    if rule.match in ("ip", "cidr") and rule.value in _UNSPECIFIED_ADDRESSES:
+        return "that one address"
+    if rule.match != "path" or _OPEN_END.sub("", rule.value).strip("/*"):
+        return ""
+    return "the home page" if rule.value == "/" else "some paths"
 
 
 def _has_separator(rule: AccessRule) -> bool:
@@ -124,8 +176,8 @@ def _make_plain_path(path: str) -> str | None:
     return "/" + "/".join(plain)
 
 
-def _describe_skipped_login(rules: Rules) -> Iterator[str]:
-    """Yield one message if rules let a country, a region or an ASN skip the login."""
+def _find_skipped_login(rules: Rules) -> Iterator[RuleDoubt]:
+    """Yield one doubt if rules let a country, a region or an ASN skip the login."""
     skipping = {
         rule: f"{rule.kind.phrase} {rule.value}"
         for rule in rule_proof.list_deciding_allow_rules(rules)
@@ -135,16 +187,17 @@ def _describe_skipped_login(rules: Rules) -> Iterator[str]:
         return
     behind_login = (rule.behind_login if rule in skipping else rule for rule in rules)
     meant = (rule for rule in behind_login if rule not in DENY_EVERY_ADDRESS)
-    yield (
+    message = (
         f"every stranger {format_first_names(list(skipping.values()))} skips the login, because"
         " that is what allow means. To admit only visitors from there, and ask them to log in,"
         f" write the rules {_format_list(meant, sorted(DENY_EVERY_ADDRESS, key=str))}"
     )
+    yield RuleDoubt(tuple(skipping), message)
 
 
-def _guess_denied_folder(rule: AccessRule) -> AccessRule | None:
-    """Return `deny path /admin/*` for a rule that only looks like it; else None."""
-    if (rule.action, rule.match) != (DENY, "path") or rule.value.endswith("/*"):
+def _guess_folder_rule(rule: AccessRule) -> AccessRule | None:
+    """Return `deny path /admin/*`, or such a `pass`, for a rule that only looks like it."""
+    if rule.action == ALLOW or rule.match != "path" or rule.value.endswith("/*"):
         return None
     if rule.depends_on_version or _has_separator(rule):
         return None  # The guess would have the same flaw.
@@ -155,4 +208,4 @@ def _guess_denied_folder(rule: AccessRule) -> AccessRule | None:
     # `/wp-*` stands for several folders, none of which is called `/wp-`.
     if folder.endswith(("-", "_")):
         folder += "*"
-    return AccessRule(DENY, "path", f"{folder.removesuffix('/')}/*")
+    return AccessRule(rule.action, "path", f"{folder.removesuffix('/')}/*")

@@ -131,17 +131,16 @@ def _check_doubtful_rules(resources: Sequence[Resource], desired: Desired) -> It
 def _describe_rule_doubts(resource: Resource, desired: Desired) -> Iterator[str]:
     has_login = resource.policy.has_login
     if rules := resource.spec.access.rules:
-        yield from rule_doubts.describe_doubts(rules, has_login=has_login)
+        yield from (doubt.message for doubt in rule_doubts.find_doubts(rules, has_login=has_login))
     elif rules := resource.unmanaged.rules:
-        for message in rule_doubts.describe_unreliable_rules(rules, has_login=has_login):
-            yield f"in Pangolin's dashboard, {message}"
+        for doubt in rule_doubts.find_unreliable_rules(rules, has_login=has_login):
+            yield f"in Pangolin's dashboard, {doubt.message}"
     # Whoever is to approve a held list needs the doubts about it beforehand.
     requested = desired.requested_access.get(resource.key)
     if requested and requested.policy.rules != rules:
         has_login = has_login or requested.policy.has_login
-        yield from rule_doubts.describe_unreliable_rules(
-            requested.policy.rules, has_login=has_login
-        )
+        for doubt in rule_doubts.find_doubts(requested.policy.rules, has_login=has_login):
+            yield doubt.message
 
 
 def _check_skipped_logins(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:

@@ -6,6 +6,7 @@ parser is as strict as Pangolin, and stricter where a value is probably a mistak
 
 import re
 from collections.abc import Iterator
+from contextlib import suppress
 from functools import lru_cache
 
 import yaml
@@ -39,6 +40,9 @@ _LIKE_EMAIL = re.compile(r"[^@#][^@]*@[^@.]+(\.[^@.]+)+")
 _SECRET = re.compile(HOST_PATTERN.replace("A-Z", ""))
 # ASCII without the space and the backtick, which would end the rule of the proxy.
 _PATH = re.compile(r"/[!-_a-~]*")
+_RULE_IN_COMMENT = re.compile(
+    r"""\b(deny|pass)[\s,"']+(?=([\w-]{1,20})[\s,"']+(\S{1,1000}))""", re.IGNORECASE
+)
 _REPLACEMENT = re.compile(r"[!-_a-~]+")
 
 
@@ -106,13 +110,33 @@ def parse_literal_rules(text: str) -> tuple[AccessRule, ...]:
     return tuple(dict.fromkeys(rules))
 
 
-def _split_rules(text: str) -> Iterator[tuple[str, str, str]]:
-    """Return the action, the match and the value of each rule, or raise an `UnusableError`."""
+def find_doubtful_rule_comments(text: str) -> list[str]:
+    """Return the comments of a valid list of rules that may have swallowed later rules."""
+    if "#" not in text:
+        return []
+    return lists.find_doubtful_comments(text, is_yaml=not isinstance(_load_yaml(text), str))
+
+
+def find_rules_in_comment(comment: str) -> Iterator[AccessRule]:
+    """Yield each `deny` and `pass` that a comment has, in whichever spelling of a list."""
+    for action, match, rest in _RULE_IN_COMMENT.findall(comment):
+        # A comma may end the rule, or belong to a value such as POST,PUT.
+        for value in (rest, rest.partition(",")[0]):
+            with suppress(UnusableError):
+                yield _build_rule(1, *_split_rule(1, [action, match, value.strip(",\"']")]))
+
+
+def _load_yaml(text: str) -> object:
     try:
         _check_size(text)
-        listed = yaml.load(text, Loader=_LOADER)  # noqa: S506 - it makes only text
+        return yaml.load(text, Loader=_LOADER)  # noqa: S506 - it makes only text
     except (yaml.YAMLError, UnicodeError):
         raise UnusableError(_EXPECTED_LIST) from None
+
+
+def _split_rules(text: str) -> Iterator[tuple[str, str, str]]:
+    """Return the action, the match and the value of each rule, or raise an `UnusableError`."""
+    listed = _load_yaml(text)
     if isinstance(listed, str):
         listed = lists.split_items(text)
     if not isinstance(listed, list):

@@ -21,7 +21,7 @@ from pic.model.backends import ALLOWED_SCHEMES, SCHEME_ALIASES, HealthCheck, Rew
 from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
-from pic.planning.sources import access_values
+from pic.planning.sources import access_values, list_comments
 from pic.planning.sources.foreign import peers
 from pic.planning.sources.keys import (
     ACCESS_AS_CODE,
@@ -502,6 +502,12 @@ class _Reader:
         message = (
             f"{PREFIX}{name} is {shown}, but must be {allowed}. Until it is corrected, {effect}"
         )
+        if value is None and name in RESTRICTING:
+            message += (
+                ". But kubectl apply drops an annotation without a value, so a new host would then"
+                " lack this protection, and may be public. If the value begins with #, put it in"
+                " quotes"
+            )
         problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=f"{PREFIX}{name}")
         self.problems.append(problem)
         self.invalid.add(name)
@@ -621,12 +627,16 @@ class _Reader:
         """Return an annotation's value after `parse`; None if absent, or unusable and reported."""
         if name not in self.values or self.is_too_long(name):
             return None
+        # A manifest file can have a key without a value. That is parsed as an empty text.
+        text = (self.values[name] or "").strip()
         try:
-            # A manifest file can have a key without a value. That is parsed as an empty text.
-            return parse((self.values[name] or "").strip())
+            value = parse(text)
         except access_values.UnusableError as error:
             self.report_invalid_value(name, str(error))
             return None
+        if name in list_comments.ACCESS_LISTS:
+            self.problems += list_comments.check_list(f"{PREFIX}{name}", text)
+        return value
 
     def is_too_long(self, name: str) -> bool:
         """Say whether the value of an annotation is too long to parse, and report that."""

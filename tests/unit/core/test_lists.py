@@ -6,10 +6,12 @@ import pytest
 
 from pic.core import lists
 from pic.model.ingress import Ingress
+from pic.model.notices import Reason
 from pic.model.snapshot import Snapshot
+from pic.planning.decision_log import DecisionLog
 from pic.planning.dns import records, requests
 from pic.planning.notice_log import NoticeLog
-from pic.planning.sources import annotations
+from pic.planning.sources import access_values, annotations
 from pic.settings.parse import find_value_problems, parse
 from tests.support.wording import says
 
@@ -20,7 +22,7 @@ SPELLINGS = {
     "lines of Windows": "\r\n".join,
     "lines with commas": ",\n".join,
     "YAML": lambda items: "".join(f"- {it}\n" for it in items),
-    "YAML with comments": lambda items: "# all\n" + "".join(f"- '{it}' # a, b\n" for it in items),
+    "YAML with comments": lambda items: "# all\n" + "".join(f"- '{it}' # a or b\n" for it in items),
     "YAML in brackets": lambda items: f"[{', '.join(items)}]",
     "JSON": json.dumps,
     "JSON in lines": lambda items: json.dumps(items, indent=2),
@@ -90,6 +92,78 @@ def test_an_annotation_takes_each_spelling(spelt, name, items):
 
     assert (options, options.problems) == (plain, ())
     assert options != annotations.read({annotations.PREFIX + name: items[0]})
+
+
+@pytest.mark.parametrize(
+    ("text", "ignored"),
+    [
+        ("ann, # kim, bob", ["# kim, bob"]),
+        ("ann  # the owner\n", ["# the owner"]),
+        ("- ann #- kim - bob", ["#- kim - bob"]),
+        ("[ann, # kim, bob]", ["# kim, bob"]),
+        ("[ann, bob] #kim", ["#kim"]),
+        ("ann, # owner bob,\nkim", ["# owner bob,"]),
+        ("- ann # owner - bob\n- kim", ["# owner - bob"]),
+        ("ann,  # the owner\nbob", []),
+        ("ann,\n# kim, eve,\nbob", []),
+        ("- ann\n# - kim\n- # eve, joe\n- bob", []),
+        ("C# team, Team #1, #k3x9", []),
+        ("\"a # b\", 'c # d'", []),
+    ],
+)
+def test_a_comment_that_may_have_swallowed_items_is_found(text, ignored):
+    assert lists.find_doubtful_comments(text) == ignored
+
+
+@pytest.mark.parametrize(
+    ("name", "first", "rest"),
+    [
+        ("sso-roles", "Devs,", "# Ops, Support"),
+        ("sso-users", "ann@example.com,", "# kim@example.com, bob@example.com"),
+        ("whitelist-emails", "*@example.com,", "# partners bob@example.org"),
+        ("rules", "deny path /admin/*,", "# staff only deny path /metrics"),
+        ("rules", "- deny path /admin/*", "#staff - deny path /metrics"),
+        ("rules", '["deny path /a#b"]', "# staff only"),
+    ],
+)
+def test_an_annotation_warns_of_such_a_comment_and_is_read_without_it(name, first, rest):
+    key = annotations.PREFIX + name
+
+    options = annotations.read({key: f"{first} {rest}"})
+
+    (problem,) = options.problems
+    assert (options, problem.reason) == (annotations.read({key: first}), Reason.RULE_DOUBTFUL)
+    assert says(problem.message, rest, key, "below |")
+    assert annotations.read({key: f"{first}\n{rest}\n"}).problems == ()
+
+
+def test_the_names_for_pihole_warn_of_such_a_comment():
+    asked = {requests.REGISTER: "true", requests.HOSTS: "a.lan, # old.lan, b.lan"}
+    ingress = Ingress("lab", "nas", "uid", annotations=asked)
+    settings, _ = parse({"targets": "pihole", "piholeTargetIp": "192.0.2.7"}, {})
+    log = DecisionLog()
+
+    planned = records.plan_records(Snapshot(ingresses=(ingress,)), settings, log).records
+
+    (notice,) = log.list_notices()
+    assert [record.host for record in planned] == ["a.lan"]
+    assert says(notice.message, "# old.lan, b.lan", requests.HOSTS)
+
+
+@pytest.mark.parametrize(
+    ("comment", "rules"),
+    [
+        ("# old deny ip 192.0.2.1,deny path admin/*", {"deny ip 192.0.2.1", "deny path /admin/*"}),
+        ("# - DENY method PUT,POST - allow path /x", {"deny method POST,PUT"}),
+        ('# "pass path /a", ["deny", "country", "nl"]]', {"pass path /a", "deny country NL"}),
+        ("# deny everyone else, and pass it on", set()),
+    ],
+)
+def test_the_rules_in_a_comment_are_found_in_each_spelling(comment, rules):
+    found = set(map(str, access_values.find_rules_in_comment(comment)))
+
+    assert found >= rules
+    assert bool(found) == bool(rules)
 
 
 def test_the_annotations_of_pihole_take_each_spelling(spelt):

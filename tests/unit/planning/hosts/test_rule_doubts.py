@@ -2,11 +2,15 @@
 
 import pytest
 
-from pic.planning.hosts.rule_doubts import describe_doubts
+from pic.planning.hosts.rule_doubts import find_doubts
 from pic.planning.sources.access_values import parse_rules
 from tests.support.wording import says
 
 OTHERS_DENIED = "deny cidr 0.0.0.0/0, deny cidr ::/0"
+
+
+def describe_doubts(rules, *, has_login):
+    return [doubt.message for doubt in find_doubts(rules, has_login=has_login)]
 
 
 def list_doubts(rules, *, has_login=True):
@@ -50,9 +54,31 @@ def test_a_denial_that_looks_like_a_prefix_gets_the_rule_to_add(path, meant):
     assert list_doubts(f"deny path {path}, deny path {meant}") == []
 
 
+@pytest.mark.parametrize("path", ["/admin*", "/admin/**", "/admin/.*"])
+def test_a_pass_that_looks_like_a_folder_gets_the_rule_to_add(path):
+    [doubt] = list_doubts(f"pass path {path}, allow path /*")
+
+    assert says(doubt, "require the login", "add pass path /admin/*")
+    assert list_doubts("pass path /admin/*, allow path /*") == []
+
+
+@pytest.mark.parametrize("exception", ["allow cidr 10.0.0.0/8", "pass cidr 10.0.0.0/8"])
+@pytest.mark.parametrize(
+    "ending", ["path /", "path /**", "path /.*", "ip 0.0.0.0", "cidr ::/128", "cidr 0.0.0.0/32"]
+)
+def test_a_denial_that_looks_like_everyone_else_gets_the_right_ending(exception, ending):
+    [doubt] = list_doubts(f"{exception}, deny {ending}", has_login=False)
+
+    assert says(doubt, f"deny {ending}", "deny cidr 0.0.0.0/0 and deny cidr ::/0")
+    assert list_doubts(f"{exception}, deny {ending}, {OTHERS_DENIED}") == []
+
+
 @pytest.mark.parametrize(
     "rules",
     [
+        "deny path /",
+        "allow cidr 10.0.0.0/8, deny path /admin/*",
+        "allow path /.well-known/*, deny path /.*",
         "deny path /admin",
         "deny path /.*",
         "deny path /*.php",

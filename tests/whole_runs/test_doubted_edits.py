@@ -1,0 +1,128 @@
+"""`explicit` approves no edit that takes away a `deny` or `pass`, and brings a new doubt."""
+
+import pytest
+
+from tests.support.narrowing import NOBODY_ELSE, OFFICE, VPN, new_host
+from tests.support.wording import says
+
+NO_ADMIN = "- deny path /admin/*"
+THREE = "deny ip 192.0.2.1, deny ip 192.0.2.2, deny ip 192.0.2.3"
+slow = pytest.mark.slow
+
+
+@pytest.fixture
+def host():
+    with new_host() as host:
+        host.lab.settings |= {"autoApprove": "explicit"}
+        yield host
+
+
+def edit_rules(host, old, new, **others):
+    host.deploy(rules=old, **others)
+    host.apply(rules=new, **others)
+    return host.run_job()
+
+
+def list_hold_reasons(run):
+    return [held["reason"] for held in run.report["held"]]
+
+
+def test_a_second_path_after_a_comma_does_not_open_the_first(host):
+    run = edit_rules(host, NO_ADMIN, "- deny path /admin/*,/metrics")
+
+    assert (host.admits("stranger"), host.admits("stranger/admin/x")) == (True, False)
+    assert says(list_hold_reasons(run)[0], "takes away deny path /admin/*", "only one path")
+
+
+def test_a_comment_that_swallows_a_deployed_deny_is_held(host):
+    run = edit_rules(host, THREE, THREE.replace(", deny", ", # deny", 1))
+
+    assert (host.admits("stranger"), host.lets_in(ip="192.0.2.3")) == (True, False)
+    assert says(list_hold_reasons(run)[0], "deny ip 192.0.2.2", "comment")
+
+
+@slow
+@pytest.mark.parametrize("way", ["own", "controller", "gateway", "backends"])
+@pytest.mark.parametrize(
+    "new", ["deny path /admin*", "- deny path /admin/*;", "- deny path /x # - deny path /admin/*"]
+)
+def test_each_slip_is_held_for_each_kind_of_source_until_it_is_corrected(host, way, new):
+    host.way = way
+
+    assert edit_rules(host, NO_ADMIN, new).report["held"]
+    assert (host.admits("stranger"), host.admits("stranger/admin/x")) == (True, False)
+    assert host.deploy(rules=NO_ADMIN).code == 0
+
+
+@slow
+def test_a_pass_that_only_looks_like_the_deployed_one_is_held(host):
+    old = "pass path /admin/*, allow path /*"
+
+    run = edit_rules(host, old, old.replace("/admin/*", "/admin*"), sso="true")
+
+    assert (len(run.report["held"]), host.admits("stranger/admin/users")) == (1, False)
+
+
+@slow
+def test_the_digest_approves_a_doubted_edit(host):
+    (held,) = edit_rules(host, NO_ADMIN, "deny path /admin*").report["held"]
+
+    assert (host.lab.up(acknowledge=held["digest"]).code, host.admits("stranger/admin/x")) == (
+        0,
+        True,
+    )
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        (f"- deny path /old*\n{NO_ADMIN}", "- deny path /old*"),
+        pytest.param(NO_ADMIN, "deny path /manage/*", marks=slow),
+        pytest.param(
+            "deny path /admin/*, deny path /x  # staff only",
+            "deny path /x  # staff only",
+            marks=slow,
+        ),
+        pytest.param(f"- deny path /x\n{NO_ADMIN}", f"- deny path /x\n# {NO_ADMIN}", marks=slow),
+    ],
+    ids=["older doubt", "moved", "older comment", "line commented out"],
+)
+def test_a_removal_without_a_new_doubt_is_deployed(host, old, new):
+    assert (edit_rules(host, old, new).code, host.admits("stranger/admin/x")) == (0, True)
+
+
+@slow
+def test_a_new_doubt_without_a_removal_is_deployed(host):
+    new = f"{NO_ADMIN}\n- deny path /*;/*\n- allow path /hook/*"
+
+    run = edit_rules(host, NO_ADMIN, new, sso_roles="Ops")
+
+    assert (run.code, host.admits("stranger/hook/x")) == (0, True)
+
+
+@slow
+def test_a_member_goes_at_once_while_the_rules_wait(host):
+    host.deploy(sso_roles="Devs, Ops", rules=NO_ADMIN)
+
+    run = host.deploy(sso_roles="Ops", rules="deny path /admin*")
+
+    assert (run.code, host.admitted, host.admits("ops/admin/x")) == (8, {"ops"}, False)
+
+
+@slow
+def test_the_job_fails_if_the_waiting_list_keeps_a_removed_visitor_in(host):
+    old = f"deny path /admin/*, {OFFICE}, {VPN}, {NOBODY_ELSE}"
+
+    run = edit_rules(host, old, f"deny path /admin*, {OFFICE}, {NOBODY_ELSE}")
+
+    assert (run.code, host.admitted, host.admits("office/admin/x")) == (6, {"office", "vpn"}, False)
+
+
+@slow
+def test_the_end_of_a_block_that_was_set_during_a_hold_is_held_for_a_true_reason(host):
+    for annotations in ({"sso_roles": "Ops"}, {}, {"block_access": "true"}):
+        host.deploy(**annotations)
+
+    run = host.deploy(sso_roles="Ops", block_access="false")
+
+    assert says(list_hold_reasons(run)[-1], "block-access", "no held change")
