@@ -1,35 +1,29 @@
 """Finds what a plan takes away although it cannot deploy what the source asks for instead. No I/O.
 
-That is what a slip looks like: a rename to a host that pic refuses, or a mistyped name in a list.
-The removal is not held, because nothing may delay it. So every report says it on its own, and
-`--check-protection` fails for the run that makes it.
+That is what a slip looks like: a rename to a host that pic refuses, a mistyped class, or a mistyped
+name in a list (`member_losses`). The removal is not held, because nothing may delay it. So every
+report says it on its own, and `--check-protection` fails for the run that makes it.
 """
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from pic.model.access_control.policy import MEMBERS, AccessPolicy
-from pic.model.formats import format_way_in
 from pic.model.host_status import PlanState
-from pic.model.ingress import Ingress, Key
+from pic.model.ingress import Key
 from pic.model.names import SERVICE
-from pic.model.notices import MOST_HOSTS, NO_STOP, Notice, Reason, Ref, Stop
-from pic.model.plan import LiveResource, Plan, Resource
-from pic.model.published import Members
-from pic.model.register import HostEntry, hash_source
+from pic.model.notices import MOST_HOSTS, NO_STOP, Ignored, Notice, Reason, Ref, Stop
+from pic.model.plan import LiveResource, Plan
+from pic.model.register import hash_source
+from pic.planning import member_losses
 from pic.planning.desired import Desired
-from pic.planning.guard.protectors import Protectors
-from pic.planning.guard.subjects import HostSubject
 from pic.planning.host_statuses import select_faults
-from pic.planning.hosts import effective_access, written_members
-from pic.planning.ownership.next_register import make_entry_from_live
 from pic.planning.ownership.plan_request import PlanRequest
-from pic.planning.sources import annotations
-from pic.planning.sources.keys import PASSING
+from pic.planning.sources.annotations import format_first_names
 
 _NO_HOST = "a rule without a usable host"
 _NO_PORT = "an invalid port"
+_CORRECT_LIST = "If that is a slip, correct the list, and deploy again"
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,34 +41,66 @@ class Losses:
 
 def find_losses(request: PlanRequest, desired: Desired, plan: Plan) -> Losses:
     """Return the hosts, roles and users that a plan removes without their replacement."""
-    notices = []
+    removed = _index_removed_hosts(request, desired)
+    notices = list(_list_class_notices(request, desired, plan, removed))
     clauses = defaultdict(list)
-    for live, source, stops in _list_refused_successors(request, desired, plan):
+    for live, source, stops in _list_refused_successors(request, desired, plan, removed):
         clauses[live.key].append(_describe_refusals(source, stops))
         if live.host not in plan.hosts:
             notices.append(_make_host_notice(live.host, source, stops))
-    notices += _list_member_notices(request, desired, plan)
+    for slip in member_losses.find_slips(request, desired, plan, removed):
+        cause = desired.obstacles.get(slip.host, NO_STOP)
+        cure = _advise_cure(cause) if slip.is_kept_out else _CORRECT_LIST
+        notices.append(_make_notice(cause, slip.source, f"{slip.message}. {cure}", slip.host))
     return Losses(notices, {key: "; ".join(sorted(found)) for key, found in clauses.items()})
 
 
-def _list_refused_successors(
-    request: PlanRequest, desired: Desired, plan: Plan
-) -> Iterator[tuple[LiveResource, Ref, Mapping[str, Stop]]]:
-    """Yield each host that no source asks for, with a former source and its refused hosts."""
-    if not desired.removal_reasons:
-        return
-    sources = {}
-    refusals: dict[str, dict[str, Stop]] = defaultdict(dict)
-    for source, host, stop in _list_refusals(request, desired, plan):
-        sources[hash_source(source)] = source
-        refusals[hash_source(source)].setdefault(host, stop)
-    for live in request.snapshot.live:
+def _index_removed_hosts(request: PlanRequest, desired: Desired) -> member_losses.RemovedHosts:
+    """Return the live hosts that no source asks for, by the hash of each former source."""
+    removed = defaultdict(list)
+    for live in request.snapshot.live if desired.removal_reasons else ():
         if live.key not in desired.removal_reasons:
             continue
-        for key in sorted(_hash_former_sources(live, request.memory.find_entry(live.host))):
+        hashes = {hash_source(owner.about) for owner in live.sources}
+        # Only the register knows the routes behind a Gateway.
+        if entry := request.memory.find_entry(live.host):
+            hashes |= entry.source_hashes
+        for key in sorted(hashes):
+            removed[key].append(live)
+    return removed
+
+
+def _list_class_notices(
+    request: PlanRequest, desired: Desired, plan: Plan, removed: member_losses.RemovedHosts
+) -> Iterator[Notice]:
+    """Yield a notice for each host that goes offline for a class that is a typo of pic's."""
+    for source in request.snapshot.ingresses if removed else ():
+        stop = desired.ignored.get(source.key, NO_STOP)
+        if stop.reason is not Ignored.MISSPELT_CLASS:
+            continue
+        for live in removed.get(hash_source(source.about), ()):
+            if live.host not in plan.hosts:
+                message = (
+                    f"{live.host} goes offline, because pic ignores {source.about.title} for its"
+                    f" {stop.message}"
+                )
+                yield _make_notice(Stop(Reason.OBJECT_IGNORED), source.about, message, live.host)
+
+
+def _list_refused_successors(
+    request: PlanRequest, desired: Desired, plan: Plan, removed: member_losses.RemovedHosts
+) -> Iterator[tuple[LiveResource, Ref, Mapping[str, Stop]]]:
+    """Yield each host that no source asks for, with a former source and its refused hosts."""
+    if not removed:
+        return
+    refusals: dict[Ref, dict[str, Stop]] = defaultdict(dict)
+    for source, host, stop in _list_refusals(request, desired, plan):
+        refusals[source].setdefault(host, stop)
+    for source, stops in refusals.items():
+        for live in removed.get(hash_source(source), ()):
             # A source that still asks for the removed host has not renamed it.
-            if key in refusals and live.host not in refusals[key]:
-                yield live, sources[key], refusals[key]
+            if live.host not in stops:
+                yield live, source, stops
 
 
 def _list_refusals(
@@ -91,18 +117,8 @@ def _list_refusals(
                 yield sources[key].about, host, desired.obstacles.get(host, NO_STOP)
 
 
-def _hash_former_sources(live: LiveResource, entry: HostEntry | None) -> set[str]:
-    """Return the sources of a live host. Only the register knows the routes behind a Gateway."""
-    hashes = {hash_source(owner.about) for owner in live.sources}
-    if entry:
-        hashes.update(entry.recorded_sources)
-    if entry and entry.proxy:
-        hashes.update(entry.proxy.sources)
-    return hashes
-
-
 def _describe_refusals(source: Ref, stops: Mapping[str, Stop]) -> str:
-    sentence = f"{source.title} asks for {_format_names(sorted(stops))}, which pic refuses"
+    sentence = f"{source.title} asks for {_format_hosts(stops)}, which pic refuses"
     reasons = ", ".join(sorted({stop.reason for stop in stops.values()} - {""}))
     return f"{sentence} ({reasons})" if reasons else sentence
 
@@ -110,75 +126,10 @@ def _describe_refusals(source: Ref, stops: Mapping[str, Stop]) -> str:
 def _make_host_notice(host: str, source: Ref, stops: Mapping[str, Stop]) -> Notice:
     cause = stops[min(stops)]
     message = (
-        f"{host} goes offline, and pic refuses {_format_names(sorted(stops))}, which {source.title}"
+        f"{host} goes offline, and pic refuses {_format_hosts(stops)}, which {source.title}"
         f" asks for instead. {_advise_cure(cause)}"
     )
     return _make_notice(cause, source, message, host)
-
-
-def _list_member_notices(request: PlanRequest, desired: Desired, plan: Plan) -> Iterator[Notice]:
-    """Yield a notice for each list with a name that stays out of a host that loses a member."""
-    published = request.snapshot.published
-    if published is None or published.members is None:
-        return
-    members = published.members
-    declared = {resource.key: resource for resource in plan.resources}
-    asked = {resource.host: resource for resource in desired.resources}
-    protectors = None
-    for live in request.snapshot.live:
-        if live.key not in declared or not (live.policy.roles or live.policy.users):
-            continue
-        after = effective_access.compute_policy_after(declared[live.key], live)
-        lost = _list_lost_members(live.policy, after, members)
-        if not lost:
-            continue
-        entry = request.memory.find_entry(live.host) or make_entry_from_live(live)
-        host = HostSubject(live.host, entry, live, asked.get(live.host))
-        cause = desired.obstacles.get(live.host, NO_STOP)
-        protectors = protectors or Protectors(request, desired)
-        for source in protectors.find_deciding_sources(host):
-            if missing := _describe_missing_names(source, host.planned, after, members, cause):
-                message = f"{live.host} loses {_format_names(lost)}, and {missing}"
-                yield _make_notice(cause, source.about, message, live.host)
-
-
-def _list_lost_members(before: AccessPolicy, after: AccessPolicy, members: Members) -> list[str]:
-    """Return the roles and users that a host loses, without those that no longer exist."""
-    return [
-        format_way_in(part, name)
-        for part in MEMBERS
-        for name in getattr(before, part)
-        if name not in getattr(after, part) and members.list_namesakes(name, part)
-    ]
-
-
-def _describe_missing_names(
-    source: Ingress, planned: Resource | None, after: AccessPolicy, members: Members, cause: Stop
-) -> str:
-    """Say which names of a source stay out, and the cure; empty if they get in or are held."""
-    unclear = annotations.read(source.annotations, source.labels, source.namespace).unclear
-    kept_out = [f"the names in {PASSING[part]}" for part in MEMBERS if PASSING[part] in unclear]
-    unknown = []
-    former_names = planned.former_names if planned else ()
-    for part in (part for part in MEMBERS if part not in members.unread):
-        for name, member in written_members.read_list(source, part, members, former_names).items():
-            # A name that fits several members keeps the one who is deployed.
-            meant = {member} if member else set(members.list_namesakes(name, part))
-            if not meant.isdisjoint(getattr(after, part)):
-                continue
-            if member:
-                kept_out.append(format_way_in(part, name))
-            else:
-                unknown.append(format_way_in(part, name))
-    if unknown:
-        return (
-            f"pic cannot admit {_format_names(unknown)}, which Pangolin does not know, or knows"
-            " more than once. If that is a slip, correct the list, and deploy again"
-        )
-    # Before the guard, only an error keeps a host.
-    if kept_out and planned and planned.kept:
-        return f"an error keeps out {_format_names(kept_out)}. {_advise_cure(cause)}"
-    return ""
 
 
 def _make_notice(cause: Stop, source: Ref, message: str, host: str) -> Notice:
@@ -192,6 +143,5 @@ def _advise_cure(cause: Stop) -> str:
     return "Undo the edit, or correct what the other warnings name"
 
 
-def _format_names(names: Sequence[str]) -> str:
-    text = ", ".join(names[:MOST_HOSTS])
-    return f"{text} and {len(names) - MOST_HOSTS} more" if len(names) > MOST_HOSTS else text
+def _format_hosts(hosts: Iterable[str]) -> str:
+    return format_first_names(sorted(hosts), MOST_HOSTS)

@@ -9,7 +9,7 @@ from pic.engine.declare import plan_messages
 from pic.model.notices import Level, Notice, Reason, Ref
 from pic.report.plans import text
 from tests.histories.luck import Luck
-from tests.histories.pangolin import ANN, OPS
+from tests.histories.pangolin import ANN, BOB, OPS
 from tests.histories.steps import Fail
 from tests.support.narrowing import HOST, NO_REMOVALS, PASSWORD, new_host
 from tests.support.wording import says
@@ -150,6 +150,128 @@ def test_dropping_a_user_who_has_left_passes(host, names):
     host.apply(**names)
 
     assert (host.run_job().code, host.admitted) == (0, {"bob"})
+
+
+@slow
+@pytest.mark.parametrize("older", ["invitation", "leaver", "leaver since the last run"])
+def test_a_removal_beside_an_older_unknown_name_passes(host, older):
+    cy = "cy@example.com"
+    user = None if older == "invitation" else host.add_account(cy)
+    host.deploy(sso_users=f"{TEAM['sso_users']}, {cy}")
+    if user:
+        host.server.remove_user(user)
+    if older == "leaver":
+        host.run_job()
+    host.apply(sso_users=f"bob@example.com, {cy}")
+
+    assert (host.run_job().code, host.admitted) == (0, {"bob"})
+
+
+@slow
+def test_a_removal_beside_another_list_with_only_an_invitation_passes(host):
+    invited = {"sso_users": "cy@example.com"}
+
+    assert run_edit(host, {"sso_roles": "Devs, Ops"} | invited, ROLE | invited).code == 0
+
+
+@slow
+def test_a_typo_beside_an_invitation_fails_the_job_and_only_the_typo_is_named(host):
+    old = f"{TEAM['sso_users']}, cy@example.com"
+
+    run = run_edit(host, {"sso_users": old}, {"sso_users": old.replace("ann@ex", "ann@xe")})
+
+    assert (run.code, "ann@xeample.com" in get_failure(run), "cy@" in get_failure(run)) == (
+        6,
+        True,
+        False,
+    )
+
+
+@slow
+@pytest.mark.parametrize(
+    ("deployed", "new"),
+    [
+        ([{}], {"sso_roles": "Opps"}),
+        ([PASSWORD], {"sso_roles": "Opps"}),
+        ([{"sso": "true"}], {"sso_roles": "Opps"}),
+        ([{"sso_roles": "Ops, Opps"}], {"sso_roles": "Opps"}),
+        ([PASSWORD, PASSWORD | {"sso_roles": "Opps"}], {"sso_roles": "Opps"}),
+    ],
+    ids=["public", "password", "administrators", "older typo", "last other login"],
+)
+def test_an_edit_that_leaves_only_unknown_names_fails_that_one_job(host, deployed, new):
+    for annotations in deployed:
+        host.deploy(**annotations)
+    host.apply(**new)
+
+    run = host.run_job()
+
+    assert (run.code, "role Opps" in get_failure(run), host.admitted) == (6, True, set())
+    assert host.run_job().code == 0
+
+
+@slow
+def test_a_first_list_with_a_known_and_an_invited_user_passes(host):
+    run = run_edit(host, {}, {"sso_users": "bob@example.com, cy@example.com"})
+
+    assert (run.code, host.admitted) == (0, {"bob"})
+
+
+@slow
+def test_the_only_user_may_leave_without_failing_a_job(host):
+    host.deploy(sso_users="ann@example.com")
+    host.server.remove_user(ANN)
+
+    assert host.run_job().code == 0
+    assert (
+        run_edit(
+            host,
+            {"sso_users": "ann@example.com"},
+            {"sso_users": "ann@example.com", "rules": "deny path /admin/*"},
+        ).code
+        == 0
+    )
+
+
+@slow
+@pytest.mark.parametrize("way", ["own", "controller", "gateway", "backends"])
+@pytest.mark.parametrize(
+    ("names", "code"),
+    [
+        ("ann@exmaple.com, bob@example.com, cy@example.com", 6),
+        ("bob@example.com, cy@example.com", 0),
+    ],
+    ids=["typo", "older invitation"],
+)
+def test_a_removal_in_a_rename_counts_like_any_other(host, way, names, code):
+    host.way = way
+    host.deploy(sso_users=f"{TEAM['sso_users']}, cy@example.com")
+    host.rename("b.example.com")
+    host.apply(sso_users=names)
+
+    assert (host.run_job().code, host.lets_in("b.example.com", user=BOB)) == (code, True)
+
+
+@slow
+def test_a_mistyped_class_fails_the_job_that_removes_the_host(host):
+    host.deploy(**ROLE)
+    host.spec = {"ingressClassName": "pangloin"}
+    host.apply(**ROLE)
+
+    run = host.run_job()
+
+    assert (run.code, HOST in host.lab.ids) == (6, False)
+    assert says(get_failure(run), HOST, "pangloin", "did you mean pangolin")
+    assert host.run_job().code == 0
+
+
+@slow
+def test_the_class_of_another_controller_passes(host):
+    host.deploy(**ROLE)
+    host.spec = {"ingressClassName": "nginx"}
+    host.apply(**ROLE)
+
+    assert (host.run_job().code, HOST in host.lab.ids) == (0, False)
 
 
 @slow

@@ -156,12 +156,13 @@ def _build_loss_blocks(record: RunOutcome) -> list[Block]:
     """Return a block for each host from which the run has taken something without a replacement."""
     if record.context is None or record.result is None:
         return []
-    changed = conclusion.select_completed_changes(record.result).names
+    # A first list with only unknown names needs no write, so its host need not be among these.
+    undone = record.result.changes.names - conclusion.select_completed_changes(record.result).names
     label = "has lost access without its replacement"
     return [
         Block("!", notice.host, label, details=(format_sentence(notice.message),))
         for notice in record.context.plan.notices
-        if notice.is_loss and notice.host and notice.host in changed
+        if notice.is_loss and notice.host and notice.host not in undone
     ]
 
 

@@ -9,7 +9,7 @@ of each name. A list without that note had no unknown name, or an earlier releas
 """
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 
 from pic.model import formats
@@ -124,6 +124,16 @@ class Invitations:
             for key in entry.recorded_sources:
                 index[key].append(entry)
         return index
+
+
+def was_listed(name: str, part: Part, entry: HostEntry, records: Iterable[Record]) -> bool:
+    """Say whether a host's list had a name, by its deployed members and the notes of `records`."""
+    if (fold_user_name(name) if part is Part.USERS else name) in (
+        getattr(entry.access, part) or ()
+    ):
+        return True
+    notes = (formats.parse_names_note(record.get(NAMES_NOTES[part], "")) for record in records)
+    return any(_hash_name(name, part) in noted for noted in notes)
 
 
 def estimate_note_bytes(source: Ingress) -> int:
