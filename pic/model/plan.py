@@ -272,6 +272,7 @@ class Resource(HostOrPort):
         keeps_rename: If someone has given it another host in the dashboard, it keeps that one.
         losses: The dashboard's settings that its update deletes, where no field shows that.
         requires_login: Whether a source has the annotation `require-login`.
+        has_default_login: Whether only `pic:defaultLogin` gives it a login.
     """
 
     host: str
@@ -292,6 +293,7 @@ class Resource(HostOrPort):
     proxy: ProxyEntry | None = None
     losses: tuple[str, ...] = field(default=(), compare=False)
     requires_login: bool = False
+    has_default_login: bool = field(default=False, compare=False)
     former_names: tuple[FormerName, ...] = field(default=(), compare=False)
 
     @property

@@ -206,6 +206,7 @@ class ClaimedHost(HostOrPort):
         is_rerouted: Whether the object changes its namespace, because the Gateway changes.
         refused_gateways: The Gateways that only refused claims lead through.
         losing_claims: The claims of its owners that have lost, and whose protection still counts.
+        has_default_login: Whether its claims have `sso` only from `pic:defaultLogin`.
     """
 
     host: str
@@ -220,6 +221,7 @@ class ClaimedHost(HostOrPort):
     is_rerouted: bool = False
     refused_gateways: frozenset[str] = frozenset()
     losing_claims: tuple[Claim, ...] = ()
+    has_default_login: bool = False
 
     @property
     def outcome_without_resource(self) -> str:

@@ -120,7 +120,14 @@ def _merge_hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterat
 
         merger = replace(merger, exposure=ProxyExposure(request, notices))
     for merged in map(merger.merge_claims, won):
-        yield with_former_names(merged, merger.rules, merger.inventory)
+        yield _with_login_origin(with_former_names(merged, merger.rules, merger.inventory))
+
+
+def _with_login_origin(merged: MergedHost) -> MergedHost:
+    """Note on a host's resource that its login comes from `pic:defaultLogin`, if it does."""
+    if merged.resource is None or not merged.claimed.has_default_login:
+        return merged
+    return replace(merged, resource=replace(merged.resource, has_default_login=True))
 
 
 def _has_unclear_requirement(claimed: ClaimedHost) -> bool:

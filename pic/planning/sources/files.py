@@ -18,6 +18,8 @@ from pic.model.files import (
 )
 from pic.model.names import ASSUMED_SERVICE
 from pic.model.notices import Notice, Problem, Reason, Ref
+from pic.model.plan import Plan
+from pic.model.snapshot import Snapshot
 from pic.planning.sources.annotations import format_first_names
 from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
 
@@ -127,6 +129,21 @@ def make_notices(files: FilesRead | None) -> Iterator[Notice]:
         yield from _make_unchanged_notices(files)
     elif files.kustomizations:
         yield _make_kustomization_notice(files)
+
+
+def check_default_logins(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:
+    """Yield a remark if a plan from files alone gives hosts the login of `pic:defaultLogin`.
+
+    A review of two sides says that at each changed host instead.
+    """
+    if snapshot.files is None or snapshot.files.compared or snapshot.cluster_id:
+        return
+    if hosts := tuple(resource.host for resource in plan.resources if resource.has_default_login):
+        message = (
+            f"only {wording.name_setting('defaultLogin')} gives some hosts their login. Such a host"
+            " stays public if it was public before that setting, which files do not show"
+        )
+        yield Notice(Reason.NOT_IN_FILES, Ref("Setting", "", "defaultLogin"), message, hosts=hosts)
 
 
 def _make_skipped_file_notices(files: FilesRead) -> Iterator[Notice]:

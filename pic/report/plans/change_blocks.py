@@ -21,7 +21,7 @@ class ChangeBlocks:
     """The blocks of some changes.
 
     Attributes:
-        remarks: The remarks about hosts that become public.
+        remarks: The remarks about hosts that become public, or may be public already.
         outside: The PangolinResources that the branch itself changes.
         verbose: Whether to show fields as JSON names them, and the paths of many new hosts.
         objects: Whether to name the PangolinResource of each host.
@@ -75,7 +75,7 @@ class ChangeBlocks:
 
         is_risk = change.opens or bool(change.lost)
         sign = "!" if is_risk else "~"
-        is_routine = not is_risk
+        is_routine = not (is_risk or self.remarks.get(host.host))
         if live is None:
             sign = "+"
             details = self._describe_new_host(host, change.state)

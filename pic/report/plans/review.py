@@ -19,11 +19,12 @@ from pic.model.plan import LiveRecord, LiveResource, OutsideExposure, Plan, Reco
 from pic.model.read_failures import are_hosts_unread, serialise_read_failures
 from pic.model.serialise import Json, dump_held, dump_key
 from pic.planning.changes import Changes, Update
-from pic.planning.classification import HostChange, classify_changes
+from pic.planning.classification import Action, HostChange, classify_changes
 from pic.planning.explain.explanation import Explainer
 from pic.planning.guard.refusals import Refusal
 from pic.planning.record_changes import RecordChanges
 from pic.report.layout import groups
+from pic.report.layout.blocks import Block
 from pic.report.plans import possible_holds
 from pic.settings.parse import Settings
 
@@ -66,6 +67,8 @@ class Review:
             it, since a host may then only seem to be added or removed.
         hold_doubt: The unknown fact on which the holds depend, such as the stack's settings. A
             report promises a hold only if this is empty.
+        assumed_logins: The changed hosts of an offline review that have a login on the base only
+            from `pic:defaultLogin`, and so may be public.
     """
 
     project: str
@@ -94,6 +97,7 @@ class Review:
     render_failure: str = ""
     newly_refused: tuple[str, ...] = ()
     hold_doubt: str = ""
+    assumed_logins: tuple[str, ...] = ()
 
     @property
     def further_notices(self) -> tuple[Notice, ...]:
@@ -120,8 +124,26 @@ class Review:
         """The warnings about hosts that lose their proxy's login, which no deployment does."""
         return [notice for notice in self.notices if notice.reason is Reason.PROXY_LOGIN_LOST]
 
+    def describe_assumed_login(self, host: str) -> str:
+        """Return why a changed host may be public in spite of its login; empty for other hosts."""
+        if host not in self.assumed_logins:
+            return ""
+        return (
+            f"It may be public today, because only {wording.name_setting('defaultLogin')} gives it"
+            " a login, and a host that was public before that setting stays public."
+        )
+
+    def with_assumed_logins(self, held_blocks: Iterable[Block]) -> list[Block]:
+        """Say of each held host that it may be public, unless its block among the changes does."""
+        changed = {change.host for change in self.hosts if change.action is not Action.REMOVE}
+        listed = []
+        for block in held_blocks:
+            sentence = "" if block.name in changed else self.describe_assumed_login(block.name)
+            listed.append(replace(block, details=(*block.details, sentence)) if sentence else block)
+        return listed
+
     def select_unshown_remarks(self, shown: Iterable[Notice]) -> dict[str, str]:
-        """Return the remarks on hosts that open, except for hosts whose warning is shown anyway."""
+        """Return the remarks on hosts that open or may be open, unless a shown warning has them."""
         hosts = {opening.host for opening in self.openings} - _collect_protection_remarks(
             shown
         ).keys()
@@ -129,6 +151,8 @@ class Review:
         if self.hold_doubt:
             withheld = (held.host for held in self.changes.held if held.is_withheld)
             remarks |= dict.fromkeys(withheld, f"the host is blocked only {possible_holds.IF_HELD}")
+        for host in self.assumed_logins:
+            remarks[host] = f"{self.describe_assumed_login(host)} {remarks.get(host, '')}".strip()
         return remarks
 
     @property
@@ -306,6 +330,8 @@ def as_json(review: Review) -> Json:
         - `change`: `added`, `changed` or `removed`; `unknown` without --base.
         - `kind`, `namespace`, `name`: The object, or a file if the kind is `File`.
         - `inputs`: The keys that the branch changes in a release or a values file.
+    - `assumedLogins`: The changed hosts of an offline review that may be public in spite of
+      `pic:defaultLogin`, if any.
     - `perhapsRemoved`: The refused hosts that the branch of an offline review drops, if any.
     - `updated`: The changed hosts, including those that pic takes over. Such an entry has the id
       of the resource in `takenOver`. `loses` names the dashboard's settings that an update deletes.
@@ -350,6 +376,7 @@ def as_json(review: Review) -> Json:
         **({"unrendered": unrendered} if unrendered else {}),
         "removed": [_serialise_removal(live, changes) for live in changes.removed],
         **({"perhapsRemoved": list(review.perhaps_removed)} if review.perhaps_removed else {}),
+        **({"assumedLogins": list(review.assumed_logins)} if review.assumed_logins else {}),
         **({"gone": gone} if gone else {}),
         "moved": [
             {

@@ -301,11 +301,12 @@ def render_review(review: Review, view: View = USUAL) -> str:
 def _render_review_holds(review: Review) -> str:
     held = review.changes.held
     if review.hold_doubt:
-        listed = list(map(notice_blocks.build_possible_hold_block, held))
+        listed = review.with_assumed_logins(map(notice_blocks.build_possible_hold_block, held))
         section = blocks.format_section(possible_holds.TITLE, listed)
         return f"{section}\n\n  {summary.describe_later_approval(review)}"
     if review.offline:
-        return blocks.format_section(HELD_LATER, notice_blocks.build_held_blocks(held))
+        listed = review.with_assumed_logins(notice_blocks.build_held_blocks(held))
+        return blocks.format_section(HELD_LATER, listed)
     return render_held(held, wording.get_renderer().with_stack(review.stack).advise_approval)
 
 

@@ -58,11 +58,13 @@ class Compared:
     Attributes:
         perhaps_removed: The hosts that the base refuses and the branch no longer asks for.
         newly_refused: The hosts that pic refuses only with the branch.
+        default_logins: The hosts of the base that have a login only from `pic:defaultLogin`.
     """
 
     comparison: Comparison
     perhaps_removed: tuple[str, ...]
     newly_refused: tuple[str, ...]
+    default_logins: frozenset[str]
 
 
 def compare_sides(applied: Applied, settings: SideSettings) -> Compared:
@@ -112,6 +114,9 @@ def compare_sides(applied: Applied, settings: SideSettings) -> Compared:
         comparison,
         perhaps_removed=baseline.list_dropped_refused_hosts(plan),
         newly_refused=baseline.list_newly_refused_hosts(plan),
+        default_logins=frozenset(
+            resource.host for resource in baseline.plan.resources if resource.has_default_login
+        ),
     )
 
 
@@ -180,8 +185,11 @@ def build_review(compared: Compared, settings: SideSettings) -> Review:
     """
     review = compared.comparison.review
     snapshot = compared.comparison.context.snapshot
+    changed = {change.host for change in review.hosts if change.action is not Action.REMOVE}
+    changed.update(held.host for held in review.changes.held)
     return replace(
         review,
+        assumed_logins=tuple(sorted(changed & compared.default_logins)),
         offline=True,
         caveat=" ".join(_list_caveats(review.changes, settings)),
         changes=replace(review.changes, register=()),
