@@ -47,6 +47,7 @@ def find_proposal(host, pattern):
 
 
 @pytest.mark.parametrize(("rule", "pattern", "template", "refused"), ADVICE)
+@pytest.mark.slow
 def test_a_proposed_rule_is_accepted_and_does_its_job(host, rule, pattern, template, refused):
     host.apply(sso_roles="Ops", rules=f"- {rule}")
     rules = template.format(*find_proposal(host, pattern), rule=rule)

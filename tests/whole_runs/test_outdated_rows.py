@@ -34,6 +34,7 @@ def count_lists(server):
 
 @pytest.mark.parametrize("version", PROFILES, ids=label)
 @pytest.mark.parametrize(("columns", "reach"), EDITS.values(), ids=EDITS)
+@pytest.mark.slow
 def test_the_edit_stays_while_the_path_is_repaired(tmp_path, version, columns, reach):
     with publishing(tmp_path, version) as publisher:
         publisher.ingresses(ingress("web", HOST))

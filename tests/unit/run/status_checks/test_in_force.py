@@ -35,6 +35,7 @@ def check_status_without(host, actions):
 
 @pytest.mark.parametrize(("part", "actions"), UNREADABLE)
 @pytest.mark.parametrize("enter_state", [refuse_take_over, keep_for_a_mistake, delete_the_ingress])
+@pytest.mark.slow
 def test_an_unread_list_fails_the_status(host, enter_state, part, actions):
     annotations, members, intruder = LISTS[part]
     if enter_state is refuse_take_over:

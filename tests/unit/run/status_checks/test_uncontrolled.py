@@ -52,6 +52,7 @@ def hold_take_over(host, access):
         ({}, {}, PASSES),
     ],
 )
+@pytest.mark.slow
 def test_a_take_over_that_waits_is_compared(host, prepare, access, annotations, expected):
     prepare(host, access)
 

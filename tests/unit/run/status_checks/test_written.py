@@ -183,6 +183,7 @@ def add_password(host):
 
 @pytest.mark.parametrize("enter_state", [None, keep_for_a_mistake, hold_the_removal])
 @pytest.mark.parametrize("happen", [remove_ann, rename_role, add_password])
+@pytest.mark.slow
 def test_a_change_in_pangolin_that_defeats_no_annotation_is_no_error(host, enter_state, happen):
     host.deploy(**TEAM)
     if enter_state:
