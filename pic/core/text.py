@@ -64,6 +64,12 @@ def join_with_and(phrases: Sequence[str]) -> str:
     return f"{', '.join(phrases[:-1])} and {phrases[-1]}"
 
 
+def format_first_names(names: Sequence[str], most: int = 10) -> str:
+    """Join the first few names for a message, and count the rest, as in `a, b and 3 more`."""
+    rest = f" and {len(names) - most:,} more" if len(names) > most else ""
+    return ", ".join(names[:most]) + rest
+
+
 def format_duration(seconds: int) -> str:
     """Return a length of time in the largest unit of which it has two."""
     for size, unit in ((86_400, "days"), (3_600, "hours"), (60, "minutes")):

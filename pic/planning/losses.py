@@ -9,6 +9,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from pic.core.text import format_first_names
 from pic.model.host_status import PlanState
 from pic.model.ingress import Key
 from pic.model.names import SERVICE
@@ -19,7 +20,6 @@ from pic.planning import member_losses
 from pic.planning.desired import Desired
 from pic.planning.host_statuses import select_faults
 from pic.planning.ownership.plan_request import PlanRequest
-from pic.planning.sources.annotations import format_first_names
 
 _NO_HOST = "a rule without a usable host"
 _NO_PORT = "an invalid port"

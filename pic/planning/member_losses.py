@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from pic.core.text import format_first_names
 from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
 from pic.model.formats import format_way_in
 from pic.model.ingress import Ingress
@@ -24,7 +25,6 @@ from pic.planning.hosts import effective_access, written_members
 from pic.planning.ownership.next_register import make_entry_from_live
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations
-from pic.planning.sources.annotations import format_first_names
 from pic.planning.sources.keys import PASSING
 
 # The live hosts that no source asks for, by the hash of each former source.

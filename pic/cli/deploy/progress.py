@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 
 from pic.cli import common
 from pic.core import logs
+from pic.core.text import format_first_names
 from pic.engine.outcome.events import Outcome, load_urn_target, parse_resource_name
 from pic.model.names import BUCKET_TYPE
 from pic.model.resource_types import RECORD_TYPE, is_host
@@ -127,5 +128,4 @@ def _describe_system(urn: str) -> str:
 
 def format_names(names: Sequence[str], most: int = MOST_NAMED) -> str:
     """Return the first names, and how many more there are. There may be hundreds."""
-    rest = f" and {len(names) - most} more" if len(names) > most else ""
-    return ", ".join(names[:most]) + rest
+    return format_first_names(names, most)

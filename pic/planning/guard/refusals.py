@@ -12,13 +12,12 @@ from dataclasses import dataclass, replace
 from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.core.remedies import Adopt, Approve, Set
+from pic.core.text import format_first_names
 from pic.model.plan import LiveResource
 from pic.planning.changes import Changes
 from pic.planning.ownership import rebuild
 from pic.planning.ownership.limits import Limits
 from pic.settings.parse import Settings
-
-MAX_LISTED = 10
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,10 +27,12 @@ class Refusal:
     Attributes:
         acknowledgeable: Whether the digest of the run, given with `--acknowledge`, lifts the
             refusal.
+        is_wrong_cluster: Whether the reason is that pic has read another cluster.
     """
 
     message: str
     acknowledgeable: bool = True
+    is_wrong_cluster: bool = False
 
 
 def check_run(
@@ -107,7 +108,7 @@ def check_unplanned_removals(
         f"{len(removed)} of {changes.live_count} hosts would be removed, but one run may remove at"
         f" most {allowed} ({wording.name_setting('maxRemovals')} {settings.max_removals},"
         f" {wording.name_setting('maxRemovalRatio')} {settings.max_removal_ratio:g}):"
-        f" {_format_name_list([live.host for live in removed])}."
+        f" {format_first_names([live.host for live in removed])}."
     )
     # An approval to remove everything must not lift this refusal too. These two flags are part of
     # the digest, so clearing them gives this refusal a digest of its own.
@@ -143,7 +144,7 @@ def _format_approvable_refusals(
     advice = "Nothing was changed. If this is intended, approve exactly these changes"
     if newly_protected:
         advice = (
-            f"pic has deployed only the protection of {_format_name_list(newly_protected)}."
+            f"pic has deployed only the protection of {format_first_names(newly_protected)}."
             " If the removal is intended, approve it"
         )
     lines.append(f"{advice}: {command}")
@@ -182,6 +183,7 @@ def _check_cluster_id(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
             f" {settings.cluster_id} ({wording.name_setting('clusterId')}). Check {what_to_check}."
             f" {rebuild.format_advice(settings, [Set('clusterId', cluster_id)])}.",
             acknowledgeable=False,
+            is_wrong_cluster=True,
         )
 
 
@@ -255,12 +257,4 @@ def _make_total_removal_refusal(
         what = f"The only live {noun}"
     else:
         what = f"All {live_count} live {noun}s"
-    return Refusal(f"{what} would be removed: {_format_name_list(removed)}.")
-
-
-def _format_name_list(names: Sequence[str]) -> str:
-    """Return the first `MAX_LISTED` names, and how many more there are."""
-    shown = ", ".join(names[:MAX_LISTED])
-    if len(names) > MAX_LISTED:
-        return f"{shown} and {len(names) - MAX_LISTED} more"
-    return shown
+    return Refusal(f"{what} would be removed: {format_first_names(removed)}.")

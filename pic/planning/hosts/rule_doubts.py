@@ -5,6 +5,7 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from pic.core.text import format_first_names
 from pic.model.access_control import rule_paths, rule_proof
 from pic.model.access_control.access import ALLOW, DENY, AccessRule
 from pic.model.access_control.policy import (
@@ -15,7 +16,6 @@ from pic.model.access_control.policy import (
 from pic.model.access_control.rule_kinds import Trait
 from pic.model.access_control.rule_lists import Rules
 from pic.model.access_control.shadowed_rules import find_shadowed_rules
-from pic.planning.sources.annotations import format_first_names
 
 # How globs and regular expressions say "and everything below", as in `/admin*` or `/admin/.*`.
 _OPEN_END = re.compile(r"\(?/?(\.?\*\*?|\.\+)\)?\$?$")

@@ -11,6 +11,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from pic.core import wording
+from pic.core.text import format_first_names
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord, Maker, Record, make_record_id
 from pic.model.register import Register, RegisterStatus, choose_bucket
@@ -135,9 +136,7 @@ def make_left_record_notices(
 
 def format_name_list(names: Iterable[str]) -> str:
     """Return the first few names in sorted order, and how many more there are."""
-    ordered = sorted(names)
-    more = f" and {len(ordered) - _MOST_NAMED} more" if len(ordered) > _MOST_NAMED else ""
-    return f"{', '.join(ordered[:_MOST_NAMED])}{more}"
+    return format_first_names(sorted(names), _MOST_NAMED)
 
 
 def find_stack_with_same_marker(

@@ -178,12 +178,6 @@ class IngressOptions:
 NO_OPTIONS = IngressOptions()
 
 
-def format_first_names(items: Sequence[str], most: int = MOST_KEYS) -> str:
-    """Join the first few keys or other names for a message, and count the rest."""
-    rest = f" and {len(items) - most} more" if len(items) > most else ""
-    return f"{', '.join(items[:most])}{rest}"
-
-
 def parse_switch(
     values: Mapping[str, str | None], key: str, *, null: Switch = Switch.ABSENT
 ) -> Switch:

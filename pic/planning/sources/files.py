@@ -8,6 +8,7 @@ of a kind that was not read at all, unless the user says that the files hold eve
 from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core import wording
+from pic.core.text import format_first_names
 from pic.model.files import (
     RENDER_COMMAND,
     Change,
@@ -20,7 +21,6 @@ from pic.model.names import ASSUMED_SERVICE
 from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.model.plan import Plan
 from pic.model.snapshot import Snapshot
-from pic.planning.sources.annotations import format_first_names
 from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
 
 # What pic does where it cannot look at an object.

@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 
 from pic.core import wording
+from pic.core.text import format_first_names
 from pic.model.ingress import Ingress, Key
 from pic.model.names import GATEWAY, HTTP_ROUTE, INGRESS, SERVICE, is_port_list
 from pic.model.notices import (
@@ -28,7 +29,6 @@ from pic.planning.sources.annotations import (
     NAMES,
     PREFIX,
     Switch,
-    format_first_names,
     is_meant_for_pic,
     parse_switch,
 )

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
+from pic.core import text
 from pic.model.notices import Held, Level, Notice, Reason
 from pic.model.serialise import Json
 
@@ -29,8 +30,7 @@ class Group:
 
 def format_first_names(names: Sequence[str]) -> str:
     """Return the first names, and how many more there are."""
-    more = len(names) - FIRST
-    return ", ".join(names[:FIRST]) + (f" and {more:,} more" if more > 0 else "")
+    return text.format_first_names(names, FIRST)
 
 
 def omit_hold_notices(held: Sequence[Held], notices: Iterable[Notice]) -> Iterator[Notice]:

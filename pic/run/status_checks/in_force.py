@@ -7,6 +7,7 @@ depend on why the two differ, so it also finds what has got past the guard.
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from pic.core import text
 from pic.model import formats
 from pic.model.access_control.access import CREDENTIALS
 from pic.model.access_control.policy import (
@@ -201,5 +202,4 @@ def _describe_way_in(widening: Widening) -> str:
 
 def format_first_names(names: Sequence[str]) -> str:
     """Return the first few names joined by commas, with the count of the others."""
-    rest = len(names) - _MOST_NAMED
-    return ", ".join(names[:_MOST_NAMED]) + (f" and {rest} more" if rest > 0 else "")
+    return text.format_first_names(names, _MOST_NAMED)

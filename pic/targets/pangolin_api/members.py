@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
+from pic.core.text import format_first_names
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.former_names import FormerName
 from pic.model.access_control.policy import MEMBERS, Part
@@ -15,7 +16,6 @@ from pic.model.pass_through import SSO_PROVIDER
 from pic.model.published import BY_ID, Detail, Members, Published, fold_user_name
 from pic.planning.hosts.rules import MemberHistory, ResolvedMembers
 from pic.planning.sources.access_values import ADMIN
-from pic.planning.sources.annotations import format_first_names
 from pic.targets.pangolin_api.client.responses import format_action_label
 
 _MOST_NAMES = 10

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 
 from pic.core import wording
+from pic.core.text import format_first_names
 from pic.model.access_control.access import ALLOW, CREDENTIALS, DENY, AccessRule
 from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.names import INGRESS
@@ -11,7 +12,6 @@ from pic.planning.guard import kinds
 from pic.planning.guard.compared_cells import format_old_and_new
 from pic.planning.guard.hold_texts.common import HoldText, describe_earlier_hold, join_reasons
 from pic.planning.ownership import change_reasons
-from pic.planning.sources import annotations
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN, SECRET_REFS
 
 _LOST = {Part.SSO: "login", Part.BLOCKED: "access block"}
@@ -127,8 +127,7 @@ def _explain_wider_access(
     if edits:
         delay = "this waits too" if is_certain else "a hold would also delay this"
         reason += (
-            f". pic writes a list of rules only as a whole, so {delay}:"
-            f" {annotations.format_first_names(edits)}"
+            f". pic writes a list of rules only as a whole, so {delay}: {format_first_names(edits)}"
         )
     if isinstance(change, kinds.VisibilityChange) and change.ends_block:
         reason += ". The access block would also end"

@@ -6,6 +6,7 @@ Only the sources of a host decide its access, so these reports change no access 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
+from pic.core.text import format_first_names
 from pic.model import names
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan
@@ -100,5 +101,5 @@ def describe_ignored_keys(served: ServedObject, host: str, sources: Collection[R
 def _describe_no_effect(keys: Sequence[str]) -> str:
     """Return a text such as "KEY, which has no effect"."""
     # With the usual limit, harmless keys could hide a protection.
-    listed = annotations.format_first_names([key[:MOST_SHOWN] for key in keys], len(NAMES))
+    listed = format_first_names([key[:MOST_SHOWN] for key in keys], len(NAMES))
     return f"{listed}, which {'has' if len(keys) == 1 else 'have'} no effect"

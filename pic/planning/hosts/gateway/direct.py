@@ -5,13 +5,14 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pic.core import wording
+from pic.core.text import format_first_names
 from pic.model.access_control.access import NO_ACCESS
 from pic.model.gateways import is_granted
 from pic.model.ingress import UNLISTED, HttpRoute, PathType, ServiceBackend
 from pic.model.notices import Problem, Reason
 from pic.model.operators import Schema
 from pic.model.snapshot import Snapshot
-from pic.planning.sources.annotations import PREFIX, IngressOptions, format_first_names
+from pic.planning.sources.annotations import PREFIX, IngressOptions
 from pic.settings import kinds
 from pic.settings.proxy_entries import GatewayEntry
 

@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.core import wording
+from pic.core.text import format_first_names
 from pic.model import names
 from pic.model.access_control.access import NO_ACCESS
 from pic.model.backends import Backend
@@ -29,7 +30,7 @@ from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.notice_log import MOST_PORTS
 from pic.planning.ownership.memory import Memory
 from pic.planning.sources import annotations, paths, selection
-from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch, format_first_names
+from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
 from pic.planning.sources.foreign import foreign_annotations, lost_annotations
 from pic.settings.parse import ForeignProtection, Settings
 from pic.settings.ports import allows

@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.core import wording
+from pic.core.text import format_first_names
 from pic.model.access_control.access import DENY
 from pic.model.ingress import Ingress
 from pic.model.names import SERVICE
@@ -13,7 +14,6 @@ from pic.planning.sources.annotations import (
     MOST_KEYS,
     PREFIX,
     IngressOptions,
-    format_first_names,
 )
 from pic.planning.sources.foreign import clouds, peers
 from pic.planning.sources.foreign.foreign_annotations import (
