@@ -18,9 +18,8 @@ from pic.core.json_values import Raw
 from pic.model.access_control.access import CREDENTIALS
 from pic.model.access_control.secrets import Secret
 from pic.model.operators import Schema
-from pic.model.plan import FieldChange, LiveRecord, Plan
+from pic.model.plan import FieldChange, Plan
 from pic.model.published import Published
-from pic.model.read_failures import UnresponsiveTarget
 from pic.model.register import parse_time
 from pic.planning.changes import Changes
 from pic.planning.detail_levels import ReadMode, ReadOptions
@@ -37,43 +36,16 @@ from pic.targets import registry as targets
 from pic.targets.base.interface import HostReader, ReadTimeouts
 from pic.watch.inputs.stack_conflicts import StackConflicts, find_contested_hosts
 from pic.watch.inputs.store import ObjectStore, UnpackedObjects, pack_object
+from pic.watch.inputs.target_reading import TargetReading
 from pic.watch.monitor import findings, sites
 from pic.watch.monitor.audit import Audit
 from pic.watch.schedule import EvaluationResult
+from pic.watch.status.handover import Handover
 
 # The loop that renews the Lease waits for an evaluation, so these are shorter than those of a run.
 TIMEOUTS = ReadTimeouts(lock=1.0, connect=2.0, response=5.0)
 # The most Secrets that one check asks for, so that tenants cannot multiply the requests.
 SECRETS_A_CHECK = 16
-
-
-@dataclass(frozen=True, slots=True)
-class TargetReading:
-    """The contents of the targets, or why they could not be read, as in a `RawSnapshot`."""
-
-    records: tuple[LiveRecord, ...] | None = None
-    unread: Mapping[str, UnresponsiveTarget] = field(default_factory=dict)
-    shadows: Mapping[str, str] = field(default_factory=dict)
-    published: Published | None = None
-    # Two lists are equal without them, and only they show a password that someone has changed.
-    credential_ids: tuple[Mapping[str, int], ...] = ()
-
-    @classmethod
-    def of(cls, raw: RawSnapshot) -> "TargetReading":
-        """Return the part of a raw snapshot that comes from the targets."""
-        ids = tuple(row.credential_ids for row in raw.published.resources) if raw.published else ()
-        return cls(raw.records, raw.unread, raw.shadows, raw.published, ids)
-
-    def complete_snapshot(self, raw: RawSnapshot) -> RawSnapshot:
-        """Return a raw snapshot of the cluster together with the contents of the targets."""
-        return replace(
-            raw,
-            records=self.records,
-            unread=self.unread,
-            shadows=self.shadows,
-            published=self.published,
-        )
-
 
 Version = tuple[int, TargetReading, tuple[bytes, ...] | None, Mapping[str, list[bytes]]]
 """The changes of the store so far, the records, and the namespaces."""
@@ -198,6 +170,13 @@ class Evaluator:
     def unread(self) -> dict[str, TargetError]:
         """The targets that did not answer at the last reading, each with the reason."""
         return {str(name): why.error for name, why in self._reading.unread.items()}
+
+    def build_handover(self, *, is_current: bool) -> Handover:
+        """Return the readings for the status, with Pangolin's lists if they have just been read."""
+        reading = self._reading.without_lists()
+        if is_current:
+            reading = replace(reading, published=self.audit.published)
+        return Handover(self.audit.readings, reading)
 
     def poll_rival_stacks(self) -> bool:
         """Say whether another stack may have given up one of the awaited hosts."""

@@ -222,7 +222,7 @@ class Loop:
         self._journal.log_run_report(report.lines, is_whole=report.exit_code == 0)
         self._update_monitors_after_run(report)
         if self.publisher:
-            self.publisher.handover = self.evaluator.audit.build_handover(is_current=False)
+            self.publisher.handover = self.evaluator.build_handover(is_current=False)
             digest = as_str(report.raw.get("acknowledge"))
             self.publisher.record_run_end(as_str(report.raw.get("error")), digest)
         # An approval may be for a change in the target that was not read.
@@ -238,8 +238,9 @@ class Loop:
         self.evaluator.audit.record_run_end(
             has_deployed=report.exit_code == 0 and not report.temporary
         )
-        if not self.evaluator.config.settings.capabilities.host_kind.object_kind:
-            # Nothing in the cluster shows what the run has done in Pangolin.
+        capabilities = self.evaluator.config.settings.capabilities
+        if capabilities.records or not capabilities.host_kind.object_kind:
+            # Nothing in the cluster shows what the run has done in Pangolin or in Pi-hole.
             self._news.add(_News.RUN)
 
     def _post_events(self) -> float:
@@ -410,7 +411,7 @@ class Loop:
             turn_follows = audit.is_busy and not audit.is_late
             is_due = has_turn_ended or (is_resync and not turn_follows)
             self.publisher.record_evaluation(evaluation, plan, is_resync=is_due)
-            self.publisher.handover = audit.build_handover(is_current=is_current)
+            self.publisher.handover = self.evaluator.build_handover(is_current=is_current)
         if is_current:
             self._news.clear()
 

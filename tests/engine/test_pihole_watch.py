@@ -1,9 +1,11 @@
 """The watcher with a Pi-hole: it reads Pi-hole itself, and runs only if something differs."""
 
+from dataclasses import replace
+
 import pytest
 
-from dev.pihole import PiHole
-from tests.engine.records import Registry
+from dev.pihole import QUICK, PiHole
+from tests.engine.records import Registry, set_registry
 from tests.engine.stage import SECONDS
 from tests.engine.watcher import watching
 from tests.support.waiting import until
@@ -53,3 +55,26 @@ def test_the_watcher_stays_small_and_runs_only_if_a_record_or_an_annotation_diff
         assert watcher.samples["process_resident_memory_bytes"] < MAX_BYTES
         assert watcher.runs == 3
         assert watcher.terminate() == 0
+
+
+def test_a_slow_login_causes_no_error_and_leaves_no_session(plane, tools):
+    def is_published(word):
+        status = stage.pic("status", "--watcher", stage.name)
+        return status.code == 0 and stage.host(word) in status.out
+
+    with (
+        PiHole(pace=replace(QUICK, password=2.0)) as pihole,
+        set_registry(plane, tools, pihole, ["pihole"]) as registry,
+    ):
+        stage = registry.stage
+        registry.register("web", "www")
+        with watching(stage, "--publish") as watcher:
+            watcher.wait_for_runs(1)
+            # The run for this edit ends the process that publishes the status of the first.
+            registry.register("web", "www", "shop")
+            watcher.wait_for_runs(2)
+            until(lambda: is_published("shop"), "the status has the record", SECONDS)
+            assert watcher.terminate() == 0
+
+        assert [line for line in watcher.lines if "ERROR" in line] == []
+        assert (registry.ours, pihole.sessions) == (registry.lines("shop", "www"), 0)

@@ -3,7 +3,6 @@
 import argparse
 import sys
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from datetime import timedelta
 
 from pic.cli import common
@@ -73,7 +72,7 @@ def _read_stack_status(
     transport = listing.connect(config.settings, environment)
     raw = listing.read_snapshot(transport, config.settings)
     if handed:
-        raw = replace(raw, published=handed.published)
+        raw = handed.targets.complete_snapshot(raw)
     raw = readers.read_targets(raw, config.settings, environment, _TIMEOUTS if handed else None)
     detail_reader = DetailReader(
         environment, read_options=ReadOptions(ReadMode.WATCH if handed else ReadMode.REPORT)

@@ -51,8 +51,11 @@ class PiholeTarget(Target):
         environment: Mapping[str, str],
         timeouts: ReadTimeouts | None = None,
     ) -> RawSnapshot:
-        """Add the records of Pi-hole, or the reason why they could not be read."""
-        if not settings.pihole_url:
+        """Add the records of Pi-hole, or the reason why they could not be read.
+
+        A snapshot that has either of them already is returned unchanged.
+        """
+        if not settings.pihole_url or raw.records is not None or self.name in raw.unread:
             return raw
         session = None if timeouts is None else _make_session_timeouts(timeouts)
         try:

@@ -15,7 +15,6 @@ from pic.run.audit_comparison import AuditComparison
 from pic.run.run_context import RunContext
 from pic.targets.base.interface import HostReader
 from pic.watch.monitor.rotation import Rotation
-from pic.watch.status.handover import Handover
 
 BUDGET = 300
 
@@ -130,10 +129,6 @@ class Audit:
     def reconnect(self) -> None:
         """Go on with a new reader, which takes the key as it is now."""
         self._reader = None
-
-    def build_handover(self, *, is_current: bool) -> Handover:
-        """Return the readings for the status, and the lists only if they have just been read."""
-        return Handover(self.readings, self.published if is_current else None)
 
     def _keep_recent_readings(self, published: Published) -> None:
         """Keep the readings of a plan, and the deeper ones of a turn that goes on."""

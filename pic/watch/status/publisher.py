@@ -88,7 +88,7 @@ class Publisher:
             self._due_at = NEVER
         if self._due_at > now:
             # A retry is to see whether a site has come online, so it needs new lists.
-            self.handover = Handover(self.handover.readings)
+            self.handover = self.handover.without_lists()
         return NEVER if self._child else self._due_at
 
     def stop(self) -> None:
