@@ -18,7 +18,7 @@ from pic.core.errors import EngineError
 from pic.core.json_values import Raw, as_map, as_str
 from pic.engine.outcome import differences
 from pic.engine.outcome.events import load_urn_target, parse_resource_name
-from pic.model.plan import FieldChange
+from pic.model.plan import FieldChange, Resource
 from pic.model.register import HostEntry
 from pic.model.spec import Spec
 from pic.planning import spec_comparison
@@ -330,6 +330,7 @@ def _find_host_change(
         *(deployment.time, host, what, place, spec.policy.widest_level, fields),
         deployment=deployment,
         shown=shown,
+        sides=(_parse_resource(old), _parse_resource(new)) if old else None,
         namespaces=tuple(namespaces),
     )
 
@@ -373,11 +374,13 @@ def _has_object(resource: StateResource) -> bool:
 
 
 def _parse_spec(resource: StateResource) -> Spec:
-    """Parse the spec that a deployment declared for a host.
+    return _parse_resource(resource).spec
+
+
+def _parse_resource(resource: StateResource) -> Resource:
+    """Parse the host that a deployment declared.
 
     Raises:
         MalformedError: It is neither a PangolinResource nor a resource in Pangolin itself.
     """
-    return (
-        load_urn_target(resource.urn).decode(parse_resource_name(resource.urn), resource, None).spec
-    )
+    return load_urn_target(resource.urn).decode(parse_resource_name(resource.urn), resource, None)

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
 from pic.core import wording
-from pic.model.plan import FieldChange
+from pic.model.plan import FieldChange, Resource
 from pic.model.register import AnyEntry, GoneBy, HostEntry, Register
 
 
@@ -70,6 +70,7 @@ class Happening:
         is_after_gap: Whether an unread deployment may have done it. `remark` then says so.
         shown: What changed, for a reader: also what was removed, and roles by their names. None
             if `fields` has to do.
+        sides: The host before and after a change, from which a reader gets its changed paths.
         namespaces: The namespaces of `place`: two for a move, and none for a record.
     """
 
@@ -83,6 +84,7 @@ class Happening:
     remark: str = ""
     is_record: bool = False
     shown: tuple[FieldChange, ...] | None = field(default=None, compare=False)
+    sides: tuple[Resource, Resource] | None = field(default=None, compare=False)
     namespaces: tuple[str, ...] = field(default=(), compare=False)
     gone_by: GoneBy | None = field(default=None, compare=False)
     has_left: bool = field(default=False, compare=False)

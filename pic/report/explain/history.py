@@ -7,6 +7,7 @@ from dataclasses import replace
 from itertools import groupby
 
 from pic.core.text import make_visible, render_table
+from pic.model import field_paths
 from pic.model.access_control.policy import AccessLevel
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.plan import FieldChange
@@ -128,17 +129,28 @@ def _describe_run(made: Deployment) -> str:
 
 
 def _list_details(happening: Happening, kind: HostKind) -> list[str]:
-    changes = happening.fields if happening.shown is None else happening.shown
-    fields = [
-        ingress_words.format_named_change(_join_name_lists(change), kind)
-        for change in changes[: text.MAX_FIELDS]
-    ]
-    if more := len(changes) - len(fields):
-        fields.append(f"and {more} more")
+    fields = _describe_changes(happening, kind)
+    if fields[text.MAX_FIELDS :]:
+        fields[text.MAX_FIELDS :] = [f"and {len(fields) - text.MAX_FIELDS} more"]
     if happening.what is What.CHANGED and happening.shown == ():
         fields.append("same access and backends")
     remark = "" if happening.is_after_gap else happening.remark
     return list(filter(None, (happening.place, *fields, remark)))
+
+
+def _describe_changes(happening: Happening, kind: HostKind) -> list[str]:
+    """Return each change of a happening in the words of `pic diff`."""
+    changes = happening.fields if happening.shown is None else happening.shown
+    paths: list[str] = []
+    if happening.sides:
+        old, new = happening.sides
+        paths += ingress_words.describe_path_changes(new, old.spec.targets, changes)
+    if paths:
+        changes = tuple(change for change in changes if not field_paths.is_backend(change.path))
+    named = [
+        ingress_words.format_named_change(_join_name_lists(change), kind) for change in changes
+    ]
+    return [*named, *paths]
 
 
 def _join_name_lists(change: FieldChange) -> FieldChange:

@@ -185,21 +185,28 @@ def format_named_change(change: FieldChange, kind: HostKind) -> str:
 def _describe_backend_changes(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
     host = update.resource
     old = update.live.spec.targets
-    new = update.resource.spec.targets
+    if update.live.routing.is_read:
+        yield from describe_path_changes(host, old, fields)
+    elif any(field_paths.parse_backend_field(change.path) for change in fields):
+        # The list of Pangolin shows only addresses, so the old paths are unknown.
+        before, after = (
+            ", ".join(_format_bare_address(backend, host) for backend in side) or ABSENT
+            for side in (old, host.spec.targets)
+        )
+        yield f"backend: {before} → {after}"
+
+
+def describe_path_changes(
+    host: Resource, old: Sequence[Backend], fields: Sequence[FieldChange]
+) -> Iterator[str]:
+    """Yield how the paths of a host differ from the `old` ones, given the changed `fields`."""
+    new = host.spec.targets
     parts = [
         (found, change)
         for change in fields
         if (found := field_paths.parse_backend_field(change.path))
     ]
     if not parts:
-        return
-    if not update.live.routing.is_read:
-        # The list of Pangolin shows only addresses, so the old paths are unknown.
-        before, after = (
-            ", ".join(_format_bare_address(backend, host) for backend in side) or ABSENT
-            for side in (old, new)
-        )
-        yield f"backend: {before} → {after}"
         return
     yield from _describe_narrowed_prefixes(old, new)
     if len(old) != len(new) or any(found.key is None for found, _ in parts):

@@ -384,3 +384,19 @@ def test_a_refresh_only_notices_a_change(tmp_path):
     histories.write(tmp_path, 2, records={f"{A}/A": "10.0.0.2"}, kind="refresh")
 
     assert says(build_row(read(tmp_path).happenings[-1]).values(), "noticed by", "10.0.0.2")
+
+
+def test_a_changed_path_reads_as_in_a_diff(tmp_path):
+    admin = {**WEB, "ip": "api", "path": "/admin", "pathMatchType": "prefix", "priority": 200}
+    declare(tmp_path, 1)
+    declare(tmp_path, 2, targets=[admin, WEB])
+    declare(tmp_path, 3, targets=[{**admin, "port": 81}, WEB])
+    declare(tmp_path, 4)
+
+    changed = read(tmp_path).happenings[1:]
+
+    assert [build_row(happening)["DETAILS"].partition("; ")[2] for happening in changed] == [
+        "added: /admin → api:80",
+        "backend of /admin: api:80 → api:81",
+        "removed: /admin → api:81",
+    ]
