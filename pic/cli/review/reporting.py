@@ -240,6 +240,9 @@ def _report_exit_code(review: Review, options: argparse.Namespace) -> int:
     if review.refusals:
         # The report may go to a file, but the log of a job must show why the job fails.
         reasons = make_visible(" ".join(refusal.message for refusal in review.refusals))
+        if review.is_wrong_cluster and options.output == "text" and options.out == STDOUT:
+            # The report has just given the whole refusal.
+            reasons = "pic has read the wrong cluster"
         digest = review.changes.digest if review.acknowledgeable else ""
         code = RefusedError.exit_code
         exits.log_failure(options, f"the guard refuses these changes: {reasons}", code, digest)

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from itertools import groupby
 
 from pic.core.remedies import Remedy
 from pic.core.text import make_visible
@@ -25,6 +26,7 @@ class Block:
         source: What it comes from, such as an Ingress.
         routine: Whether a long section on a screen may count it instead of naming it.
         remedy: The step that its details advise.
+        lead: The lines that it shares with its neighbours. They stand once, above the first.
     """
 
     sign: str
@@ -34,6 +36,7 @@ class Block:
     details: tuple[str, ...] = ()
     routine: bool = False
     remedy: Remedy | None = None
+    lead: tuple[str, ...] = ()
 
 
 def format_section(
@@ -49,16 +52,18 @@ def format_section(
     """
     if not blocks:
         return ""
-    runs = (
-        [[block] for block in blocks]
-        if whole or len(blocks) <= MANY
-        else _group_alike_blocks(blocks)
-    )
     names = max((len(block.name) for block in blocks if len(block.name) <= _WIDEST_NAME), default=0)
     labels = max((len(block.label) for block in blocks if block.source), default=0)
+    lines = [title]
+    for lead, neighbours in groupby(blocks, key=lambda block: block.lead):
+        lines += ["", *(f"  {line}" for line in lead)]
+        if whole or len(blocks) <= MANY:
+            runs = [[block] for block in neighbours]
+        else:
+            runs = _group_alike_blocks(list(neighbours))
+        lines += [line for run in runs for line in _format_group(run, names, labels, most)]
     # The texts come from the cluster, and a control character could move the cursor.
-    lines = (make_visible(line) for run in runs for line in _format_group(run, names, labels, most))
-    return "\n".join([title, "", *lines])
+    return "\n".join(map(make_visible, lines))
 
 
 def _group_alike_blocks(blocks: Sequence[Block]) -> list[list[Block]]:

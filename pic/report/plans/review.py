@@ -190,6 +190,11 @@ class Review:
         return all(refusal.acknowledgeable for refusal in self.refusals)
 
     @property
+    def is_wrong_cluster(self) -> bool:
+        """Whether pic has read another cluster than that of the stack."""
+        return any(refusal.is_wrong_cluster for refusal in self.refusals)
+
+    @property
     def command(self) -> str:
         """The command that lets exactly these changes through."""
         return self.format_approval(self.changes.digest)

@@ -271,6 +271,9 @@ def render_changes(
 
 def render_review(review: Review, view: View = USUAL) -> str:
     """Return a review: a refusal, held changes, warnings, changes, notes, and the counts."""
+    if review.is_wrong_cluster:
+        # The rest would compare the stack with Ingresses that are not its own.
+        return _render_refusal(review)
     notices = _shorten_pihole_notices(review.further_notices, review.changes.unread)
     return _join_sections(
         make_visible(review.render_failure),
@@ -301,11 +304,11 @@ def render_review(review: Review, view: View = USUAL) -> str:
 def _render_review_holds(review: Review) -> str:
     held = review.changes.held
     if review.hold_doubt:
-        listed = review.with_assumed_logins(map(notice_blocks.build_possible_hold_block, held))
+        listed = review.with_assumed_logins(notice_blocks.build_grouped_possible_hold_blocks(held))
         section = blocks.format_section(possible_holds.TITLE, listed)
         return f"{section}\n\n  {summary.describe_later_approval(review)}"
     if review.offline:
-        listed = review.with_assumed_logins(notice_blocks.build_held_blocks(held))
+        listed = review.with_assumed_logins(notice_blocks.build_grouped_held_blocks(held))
         return blocks.format_section(HELD_LATER, listed)
     return render_held(held, wording.get_renderer().with_stack(review.stack).advise_approval)
 
@@ -339,11 +342,12 @@ def render_held(
         held: The held changes; the text is empty without any.
         approval: Returns the command that approves a digest.
     """
-    text = blocks.format_section(HELD, notice_blocks.build_held_blocks(held, approval))
+    listed = notice_blocks.build_grouped_held_blocks(held, approval)
+    text = blocks.format_section(HELD, listed)
     if len(held) <= 1:
         return text
     text += f"\n\n  To approve all {len(held):,}: {approval(format_approval_digests(held))}"
-    if len(held) > blocks.MANY:
+    if any(block.source for block in listed):
         text += "\n  To approve one change, use the digest in its line instead."
     return text
 

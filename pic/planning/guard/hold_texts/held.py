@@ -46,6 +46,7 @@ def make_held(
 ) -> Held:
     """Return a hold in the form that the plan and the reports have, with all its wordings."""
     old, new = format_old_and_new(change)
+    trigger, common_reason = _divide_reason(change, circumstances)
 
     def make_variant(*, is_deployed: bool) -> Held:
         text = describe_hold(change, circumstances, is_deployed=is_deployed, is_certain=True)
@@ -67,6 +68,8 @@ def make_held(
             ends_as_public=_ends_as_public(change),
             only_drops_paths=_only_drops_paths(change),
             may_be_rename=circumstances.may_be_rename,
+            trigger=trigger,
+            common_reason=common_reason,
         )
 
     held = make_variant(is_deployed=False)
@@ -74,6 +77,16 @@ def make_held(
     if (once_blocked.reason, once_blocked.meanwhile) == (held.reason, held.meanwhile):
         return held
     return replace(held, once_blocked=once_blocked)
+
+
+def _divide_reason(change: GuardedChange, circumstances: HoldCircumstances) -> tuple[str, str]:
+    """Return the `trigger` and the `common_reason` of a removal that a limit holds; else empty."""
+    limited = kinds.RemovalOfAllRecords | kinds.RemovalOverLimit | kinds.MarkedRemoval
+    if not isinstance(change, limited) or change.cause is None:
+        return "", ""
+    bare = replace(change, cause=None)
+    text = describe_hold(bare, circumstances, is_deployed=False, is_certain=True)
+    return change.cause.text, text.reason
 
 
 def _opens_host(change: GuardedChange) -> bool:

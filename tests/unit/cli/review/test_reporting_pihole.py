@@ -68,7 +68,8 @@ def test_too_many_removals_are_held(capsys: Capture) -> None:
 
     assert code == 0
     assert says(
-        [out.splitlines()[-1], *lines_with(out, "h0.lan")], "6 held", "h0.lan/A", "192.0.2.1"
+        [out.splitlines()[-1], *lines_with(out, "h0.lan"), *lines_with(out, "For now")],
+        *("6 held", "h0.lan/A", "192.0.2.1"),
     )
 
 

@@ -114,7 +114,6 @@ def test_many_held_changes_have_one_line_each_with_their_digest() -> None:
 
     lines = text.render_held(held).splitlines()
 
-    assert [line.split()[-1] for line in lines[2:302]] == [it.digest for it in held]
-    assert says(
-        lines[302:], 300, "Too many", f"pic up --acknowledge {format_approval_digests(held)}"
-    )
+    assert [line.split()[-1] for line in lines[6:306]] == [it.digest for it in held]
+    command = f"pic up --acknowledge {format_approval_digests(held)}"
+    assert says([*lines[:6], *lines[306:]], 300, "Too many", command)
