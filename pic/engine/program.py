@@ -24,6 +24,7 @@ from pic.core.errors import (
     PicError,
     RefusedError,
 )
+from pic.core.text import format_first_names
 from pic.engine.declare import engine_log, interrupts, registration, stack_outputs
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.hooks import Hooks
@@ -40,6 +41,7 @@ from pic.engine.drive.engine import Engine
 from pic.engine.prepare import kept_resources, unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from pic.model.names import BUCKET_TYPE
+from pic.model.plan import make_record_id
 from pic.model.register import Register
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
@@ -116,6 +118,7 @@ def run(
                 )
             final = FinalPlan(context, _find_state(new_engine), RunMode.PULUMI)
             _report_unread_targets(final, argv, environment)
+            _warn_of_skipped_refresh(final, argv, environment)
             bind_hook_context(EnginePass.for_deployment(final), hooks)
             checks = _build_checks(lambda: cluster.check_unchanged(resolve()), argv, environment)
             engine_pass, shown = _begin_pass(final, checks)
@@ -164,6 +167,23 @@ def _report_unread_targets(
     if selection.parse_operation(argv) == "preview":
         for failure in final.context.plan.unread:
             engine_log.warn(str(failure))
+
+
+def _warn_of_skipped_refresh(
+    final: FinalPlan, argv: Sequence[str] | None, environment: Mapping[str, str]
+) -> None:
+    """Name what the plan creates and the engine will not, because its state still has it."""
+    if not selection.skips_refresh(argv, environment) or final.state is None:
+        return
+    changes = final.context.changes
+    names = [host.host for host in changes.created if host.host in final.state.resources]
+    names += final.state.records.keys() & set(map(make_record_id, changes.records.created))
+    if names:
+        engine_log.warn(
+            f"Without a refresh, Pulumi does not notice what was deleted outside pic, and so does"
+            f" not create it again: {format_first_names(sorted(names))}. Run pulumi up without"
+            " --refresh=false."
+        )
 
 
 def _build_checks(

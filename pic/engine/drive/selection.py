@@ -98,6 +98,13 @@ def may_refresh(argv: Sequence[str] | None, environment: Mapping[str, str]) -> b
     return any(map(_REFRESH.match, argv)) or bool(environment.get("PULUMI_OPTION_REFRESH"))
 
 
+def skips_refresh(argv: Sequence[str] | None, environment: Mapping[str, str]) -> bool:
+    """Say whether a command line or a variable switches a project's usual refresh off."""
+    flags = [argument for argument in argv or () if argument.startswith(("--refresh", "-r"))]
+    value = flags[-1].partition("=")[2] if flags else environment.get("PULUMI_OPTION_REFRESH", "")
+    return value.lower() in ("false", "f", "0")
+
+
 def stops_at_refresh(argv: Sequence[str] | None, environment: Mapping[str, str]) -> bool:
     """Say whether a failure in a project's usual refresh is known to end the run."""
     if may_skip(argv, environment) or any(map(environment.get, _PAST_REFRESH_VARIABLES)):
