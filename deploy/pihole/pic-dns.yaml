@@ -1,8 +1,5 @@
 # Runs pic's watcher for Pi-hole alone, from three variables. It needs the namespace pic and the
-# Secret pic-pihole: see docs/pihole.md. Change the three lines that have a comment.
-#
-# To change a setting, such as the limit on removals, give the container these arguments:
-#   args: [watch, "--listen=:8080", --log-format=json, --config=maxRemovals=1000]
+# Secret pic-pihole: see docs/pihole.md. Change the image and the two addresses.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: pic-dns, namespace: pic}
@@ -18,6 +15,9 @@ spec:
       containers:
         - name: pic
           image: images.example/platform/pic:0.9.0             # your build of pic's image
+          # With these arguments, the pod takes over the records that `pic up` has created.
+          # Give any other setting in the same way, such as --config=maxRemovals=1000.
+          # args: [watch, "--listen=:8080", --log-format=json, --config=piholeTakeOver=pic]
           env:
             - {name: PIHOLE_URL, value: "http://192.168.1.2"}  # your Pi-hole
             - {name: DEFAULT_TARGET_IP, value: 192.168.1.10}   # your ingress controller

@@ -652,8 +652,11 @@ class Reason(StrEnum):
     RECORD_EXISTS = _declare_normal(
         "RecordExists",
         "Pi-hole already has the requested record, which this stack did not create.",
-        "Usually nothing. The record stays, even when the Ingress is deleted. If pic created the"
-        " record before you rebuilt the cluster, see docs/state.md#a-new-cluster.",
+        lambda: (
+            "The record stays, even when the Ingress is deleted, unless"
+            f" {wording.name_setting('piholeTakeOver')} lets this stack take it over. If pic"
+            " created it before you rebuilt the cluster, see docs/state.md#a-new-cluster."
+        ),
     )
     RECORD_LEFT = _declare_warning(
         "RecordLeft",
@@ -680,8 +683,8 @@ class Reason(StrEnum):
     )
     RECORD_TAKEN_OVER = _declare_normal(
         "RecordTakenOver",
-        "Pi-hole has a record for the host with another address, which this stack did not create."
-        " pic replaces that record, because pic:piholeTakeOver allows it.",
+        "Pi-hole has a record for the host, which this stack did not create. pic replaces that"
+        " record with its own, because pic:piholeTakeOver allows it.",
         lambda: (
             "Nothing, if you want that. Otherwise remove the annotation pihole.io/register from"
             f" the Ingress, or unset {wording.name_setting('piholeTakeOver')}."

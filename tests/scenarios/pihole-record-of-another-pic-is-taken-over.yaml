@@ -30,6 +30,11 @@ plan:
     owners:
     - namespace: shop
       name: web
+  - host: same.lan
+    ip: 192.0.2.1
+    owners:
+    - namespace: shop
+      name: web
   - host: stack.lan
     ip: 192.0.2.1
     owners:
@@ -53,7 +58,7 @@ plan:
     host: hand.lan
     mentions: [192.0.2.9, 192.0.2.1, 'pic:piholeTakeOver']
   - level: Normal
-    reason: RecordExists
+    reason: RecordTakenOver
     object:
       kind: Ingress
       namespace: shop

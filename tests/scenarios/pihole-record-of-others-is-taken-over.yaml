@@ -1,5 +1,4 @@
-what: With piholeTakeOver, pic replaces a record with another address if its line has no other name.
-  A record with the same address stays.
+what: With piholeTakeOver, pic replaces a record with any address if its line has no other name.
 area: pihole
 settings: {targets: [pangolin, pihole], piholeUrl: 'http://192.0.2.53', piholeTargetIp: 192.0.2.1, piholeTakeOver: true}
 manifests: |
@@ -24,13 +23,17 @@ plan:
   version: 1
   resources: []
   records:
+  - host: same.lan
+    ip: 192.0.2.1
+    owners:
+    - {namespace: shop, name: web}
   - host: web.lan
     ip: 192.0.2.1
     owners:
     - {namespace: shop, name: web}
   notices:
   - level: Normal
-    reason: RecordExists
+    reason: RecordTakenOver
     object: {kind: Ingress, namespace: shop, name: web}
     host: same.lan
     mentions: [192.0.2.1]

@@ -360,7 +360,7 @@ def _log_outcome(
             result.changes,
             ingresses,
             has_report=not output.log_only,
-            only_in_state=counting.find_state_only_updates(result),
+            only_in_state=counting.find_state_only_steps(result),
             remembered=context.memory.register.records,
         )
         _log_lines(run_log.build_outcome_lines(outcome, log_context))

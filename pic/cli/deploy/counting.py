@@ -5,6 +5,7 @@ from collections.abc import Collection
 
 from pic.backend.obstacles import is_bookkeeping
 from pic.engine.outcome.events import DeployResult, Outcome, parse_resource_name
+from pic.model.resource_types import RECORD_TYPE
 
 _IMPORT = "import"
 _UPDATE = "update"
@@ -17,27 +18,32 @@ def count_outcome_steps(
     """Return how many resources each operation changed, and how many only in the books.
 
     The engine also updates a host whose declaration differs from the state while the host itself
-    is as planned, such as one run after its health check ended. No line of a report names that.
+    is as planned, such as one run after its health check ended. And it deletes a DNS record from
+    its state whose line now belongs to someone else. No line of a report names these.
 
     Args:
         outcome: What the engine did.
         listed: The hosts and records that the report names.
     """
-    moved = Counter({_UPDATE: len(_find_unlisted_updates(outcome, listed))})
+    moved = Counter(operation for operation, _ in _find_unlisted_steps(outcome, listed))
     return dict(Counter(outcome.changed) - moved), dict(Counter(outcome.bookkeeping) + moved)
 
 
-def _find_unlisted_updates(outcome: Outcome, listed: Collection[str]) -> list[str]:
-    updated = outcome.find_succeeded_urns(_UPDATE)
+def _find_unlisted_steps(outcome: Outcome, listed: Collection[str]) -> list[tuple[str, str]]:
+    """Return the operation and the URN of each step that has changed only the state."""
+    steps = [(_UPDATE, urn) for urn in outcome.find_succeeded_urns(_UPDATE)]
+    steps += [(_DELETE, urn) for urn in outcome.find_succeeded_urns(_DELETE) if RECORD_TYPE in urn]
     return [
-        urn for urn in updated if not is_bookkeeping(urn) and parse_resource_name(urn) not in listed
+        (operation, urn)
+        for operation, urn in steps
+        if not is_bookkeeping(urn) and parse_resource_name(urn) not in listed
     ]
 
 
-def find_state_only_updates(result: DeployResult) -> set[str]:
-    """Return the URNs of the hosts and records whose update counts as bookkeeping."""
+def find_state_only_steps(result: DeployResult) -> set[tuple[str, str]]:
+    """Return the operation and the URN of each step on a host or record that is bookkeeping."""
     return set(
-        _find_unlisted_updates(
+        _find_unlisted_steps(
             result.outcome or Outcome(), {*result.changes.names, *result.unexpected}
         )
     )

@@ -38,7 +38,7 @@ class LogContext:
     Attributes:
         ingresses: All Ingresses of the cluster, of any class.
         has_report: Whether a report beside the log says who can open each host.
-        only_in_state: The URNs whose update has changed nothing but the state.
+        only_in_state: The operation and the URN of each step that has changed only the state.
         remembered: The register's entry for each record before the run, by its id.
     """
 
@@ -46,7 +46,7 @@ class LogContext:
     changes: Changes
     ingresses: Sequence[Ingress] = ()
     has_report: bool = True
-    only_in_state: Collection[str] = ()
+    only_in_state: Collection[tuple[str, str]] = ()
     remembered: Mapping[str, RecordEntry] = field(default_factory=dict)
 
 
@@ -70,7 +70,7 @@ def build_outcome_lines(outcome: Outcome, context: LogContext) -> tuple[LogLine,
     """
     log = _OutcomeLog(outcome, context)
     steps = sorted(_list_finished_steps(outcome), key=lambda step: parse_resource_name(step[1]))
-    steps = [(op, urn) for op, urn in steps if op != "update" or urn not in context.only_in_state]
+    steps = [step for step in steps if step not in context.only_in_state]
     lines = [log.build_step_line(op, urn) for op, urn in steps]
     changed = {parse_resource_name(urn) for _, urn in steps}
     # The engine reads a resource before it changes it. A failed read leaves no step.

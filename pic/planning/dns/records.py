@@ -9,12 +9,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import assert_never
 
 from pic.core import wording
-from pic.core.remedies import Deploy
+from pic.core.remedies import Deploy, Set
 from pic.model.ingress import Ingress
 from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.model.plan import RECORD_ORDER, Family, LiveRecord, Maker, Record, make_record_id
-from pic.model.register import RegisterStatus
+from pic.model.register import RecordEntry, RegisterStatus
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired, RefusedClaim
 from pic.planning.dns import stack_conflicts
@@ -32,6 +32,7 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import conflicts, markers
 from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.other_stacks import OtherStackEntry
 from pic.planning.ownership.owner_kinds import Ownership
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import deletions
@@ -67,62 +68,64 @@ def may_take_over(mode: TakeOver, maker: Maker, *, alone: bool) -> bool:
             assert_never(mode)
 
 
-def make_foreign_record_problem(  # noqa: PLR0913 - the last two are optional
-    record: Record,
-    others: Sequence[LiveRecord],
-    settings: Settings,
-    *,
-    ours: bool,
-    shadowed: bool = False,
-    stack: str = "",
-) -> Problem:
-    """Return the problem that other owners have a record of the same host and family.
-
-    The reason is `RECORD_EXISTS` if another record has the planned address, `RECORD_TAKEN_OVER` if
-    pic may replace all the others, and else `RECORD_CONFLICT`.
-
-    Args:
-        record: The planned record.
-        others: The records of others, sorted by address.
-        settings: Say what pic may take over.
-        ours: Whether this stack also has a live record of that host and family.
-        shadowed: Whether something else, such as a CNAME, overrides all these records.
-        stack: The other stack whose register has the record; empty if none has.
-    """
-    addresses = ", ".join(other.ip for other in others)
+def _get_maker(record: LiveRecord) -> Maker:
+    """Return who has made a record that is not ours."""
     # Earlier releases gave all stacks of a cluster one `legacy` marker, so assume another stack.
-    makers = [Maker.OTHER_STACK if other.legacy else other.maker for other in others]
-    maker = max(makers)  # Another pic ranks above an unknown maker, since it wants the host too.
+    return Maker.OTHER_STACK if record.legacy else record.maker
+
+
+def _may_take_over_all(mode: TakeOver, others: Sequence[LiveRecord]) -> bool:
+    return all(may_take_over(mode, _get_maker(other), alone=other.alone) for other in others)
+
+
+def _describe_foreign_records(others: Sequence[LiveRecord], stack: str) -> str:
+    """Word the records of other owners. `stack` is the one whose register has them, if any."""
+    addresses = ", ".join(dict.fromkeys(other.ip for other in others))
+    # Another pic ranks above an unknown maker, since it wants the host too.
+    maker = max(map(_get_maker, others))
     made_by = _MAKER_DESCRIPTIONS[maker]
     if stack and maker is Maker.OTHER_STACK:
         made_by = f"which pic created for stack {stack}"
-    message = f"Pi-hole has {record.host} with {addresses}, {made_by}"
-    if any(other.ip == record.ip for other in others):
-        return Problem(Reason.RECORD_EXISTS, f"{message} and leaves unchanged", record.host)
-    message = f"{message}, but the Ingress requests {record.ip}"
-    reason = Reason.RECORD_CONFLICT
-    effect = "pic replaces the other record"
-    mode = settings.pihole_take_over
-    if ours:
-        effect = "Pi-hole has both" if shadowed else "Pi-hole answers with both"
-    elif all(
-        may_take_over(mode, its_maker, alone=other.alone)
-        for its_maker, other in zip(makers, others, strict=True)
-    ):
-        reason = Reason.RECORD_TAKEN_OVER
-    elif mode is TakeOver.NONE and maker is Maker.UNKNOWN:
-        effect = f"Remove the other record, or set {wording.name_setting('piholeTakeOver')} to all"
-    elif mode is TakeOver.NONE:
+    return f"Pi-hole has {others[0].host} with {addresses}, {made_by}"
+
+
+def _decide_equal_record(
+    others: Sequence[LiveRecord], mode: TakeOver, *, was_taken: bool
+) -> tuple[Reason, str]:
+    """Decide on the lines of others, one of which has the planned address, and word the effect.
+
+    `was_taken` says whether another stack has taken the record from this one.
+    """
+    if len(others) > 1:
+        return Reason.RECORD_EXISTS, "pic leaves these lines unchanged"
+    if was_taken:
+        return Reason.RECORD_EXISTS, "That stack has taken the record from this one, and keeps it"
+    if _may_take_over_all(mode, others):
+        return Reason.RECORD_TAKEN_OVER, "pic takes the record over"
+    effect = "This stack leaves the record unchanged, even when the Ingress is deleted"
+    if _may_take_over_all(TakeOver.PIC, others):
+        advice = wording.advise(Set("piholeTakeOver", "pic"))
+        if mode is TakeOver.ALL:
+            advice = f"change {wording.name_setting('piholeTakeOver')} from all to pic"
+        effect += f". To let it take over, {advice}"
+    return Reason.RECORD_EXISTS, effect
+
+
+def _decide_differing_record(others: Sequence[LiveRecord], mode: TakeOver) -> tuple[Reason, str]:
+    """Decide on the lines of others, none of which has the planned address, and word the effect."""
+    setting = wording.name_setting("piholeTakeOver")
+    if _may_take_over_all(mode, others):
+        return Reason.RECORD_TAKEN_OVER, "pic replaces the other record"
+    if mode is not TakeOver.NONE:
         effect = (
-            "Remove the record in that stack, or set"
-            f" {wording.name_setting('piholeTakeOver')} to pic"
+            f"The other record stays, because {setting} {mode.name.lower()} does not cover it, or"
+            " its line has more names"
         )
+    elif max(map(_get_maker, others)) is Maker.UNKNOWN:
+        effect = f"Remove the other record, or set {setting} to all"
     else:
-        effect = (
-            f"The other record stays, because {wording.name_setting('piholeTakeOver')}"
-            f" {mode.name.lower()} does not cover it, or its line has more names"
-        )
-    return Problem(reason, f"{message}. {effect}", record.host)
+        effect = f"Remove the record in that stack, or set {setting} to pic"
+    return Reason.RECORD_CONFLICT, effect
 
 
 HostFamily = tuple[str, Family]
@@ -347,12 +350,7 @@ class _RecordPlanner:
                 return True
         if record.kept or not others or _are_from_former_id(record, others, memory):
             return True
-        shadowed = record.host in self._snapshot.shadows
-        other = conflicts.find_holder(memory.list_other_stack_records(make_record_id(record)))
-        stack = other.stack if other else ""
-        problem = make_foreign_record_problem(
-            record, others, self._settings, ours=is_live, shadowed=shadowed, stack=stack
-        )
+        problem = self._make_foreign_record_problem(record, others, is_live=is_live)
         self._notices.add(ingress, problem)
         if problem.reason is Reason.RECORD_TAKEN_OVER:
             return True
@@ -360,6 +358,56 @@ class _RecordPlanner:
         if not is_live:
             self._refused.append(RefusedClaim(ingress, record.host, problem))
         return is_live
+
+    def _make_foreign_record_problem(
+        self, record: Record, others: Sequence[LiveRecord], *, is_live: bool
+    ) -> Problem:
+        """Return the problem that other owners have records of the same host and family.
+
+        The reason is `RECORD_TAKEN_OVER` if pic replaces them. Otherwise it is `RECORD_EXISTS` if
+        one of them has the planned address, and else `RECORD_CONFLICT`.
+
+        Args:
+            record: The planned record.
+            others: The records of others, sorted by address.
+            is_live: Whether this stack also has a live record of that host and family.
+        """
+        name = make_record_id(record)
+        holder = conflicts.find_holder(self._memory.list_other_stack_records(name))
+        message = _describe_foreign_records(others, holder.stack if holder else "")
+        mode = self._settings.pihole_take_over
+        if any(other.ip == record.ip for other in others):
+            reason, effect = Reason.RECORD_EXISTS, "pic leaves that line unchanged"
+            if not is_live:
+                was_taken = self._was_taken(name, others[0], holder)
+                reason, effect = _decide_equal_record(others, mode, was_taken=was_taken)
+            return Problem(reason, f"{message}. {effect}", record.host)
+        if not is_live:
+            reason, effect = _decide_differing_record(others, mode)
+        elif record.host in self._snapshot.shadows:
+            reason, effect = Reason.RECORD_CONFLICT, "Pi-hole has both"
+        else:
+            reason, effect = Reason.RECORD_CONFLICT, "Pi-hole answers with both"
+        message += f", but the Ingress requests {record.ip}"
+        return Problem(reason, f"{message}. {effect}", record.host)
+
+    def _was_taken(
+        self, name: str, other: LiveRecord, holder: OtherStackEntry[RecordEntry] | None
+    ) -> bool:
+        """Say whether this stack had a record before the stack whose marker its line has now.
+
+        Two stacks with `pic:piholeTakeOver` would otherwise take it from each other in every run.
+        `holder` is the entry of the other stack, if that one is in this cluster.
+        """
+        memory = self._memory
+        stack = memory.ownership.stack
+        own = memory.stored.records.get(name)
+        if own is None or not other.stack_id:
+            return False
+        # The register is written first, so the entry may stem from an unfinished take-over.
+        if holder:
+            return not holder.precedes(own, stack)
+        return name not in self._snapshot.failures.get(stack, {})
 
 
 def _are_from_former_id(record: Record, others: Sequence[LiveRecord], memory: Memory) -> bool:
@@ -404,7 +452,7 @@ def report_lost_records(
     ]
     lost = sorted(name for name in remembered if name not in live and not entries[name].gone)
     if lost:
-        shown = ", ".join(lost[:3]) + (", …" if len(lost) > 3 else "")
+        shown = markers.format_name_list(lost)
         message = f"Pi-hole lacks {len(lost)} of the records that pic created: {shown}"
         about = Ref("Pi-hole", "", request.settings.pihole_url)
         notices.put(Notice(Reason.RECORDS_LOST, about, message))

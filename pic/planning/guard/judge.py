@@ -443,6 +443,7 @@ class _Guard:
             default_logins=widened_hosts.find_default_login_hosts(
                 request, hosts.planned, builder.resources
             ),
+            foreign_records=self._desired.foreign_records,
             closed=builder.closed,
             displaced_rules=builder.displaced_rules,
             bypasses=self._opened_names.collect_lasting_bypasses(decision.held, builder),

@@ -126,6 +126,7 @@ class RegisterBuilder:
         removed_access: The access of each live host that the run removes.
         members: The roles and users of the organisation, for their ids.
         untouched: The hosts and records whose entry stays as it is.
+        foreign_records: The requested hosts whose DNS record belongs to someone else.
         marks: The marks of each entry, by its name.
         default_logins: The hosts whose login came from `pic:defaultLogin`.
         closed: The entry of each closed host, which does not follow from its declaration.
@@ -163,6 +164,7 @@ class RegisterBuilder:
     bypasses: Mapping[str, tuple[str, Barrier]] = field(default_factory=dict)
     opened_behind_blocks: Collection[str] = ()
     displaced_rules: Mapping[str, Rules] = field(default_factory=dict)
+    foreign_records: Collection[str] = ()
 
     def build(
         self,
@@ -587,7 +589,8 @@ class RegisterBuilder:
             is_same = bucket_hosts == old_hosts[digit] and bucket_records == old_records[digit]
             if not is_same or current != stored.buckets.get(digit):
                 bucket_hosts = self._without_expired(bucket_hosts)
-                bucket_records = self._without_expired(bucket_records)
+                taken = self._select_taken_records(bucket_records)
+                bucket_records = self._without_expired(bucket_records) | taken
                 bucket = replace(current, serial=current.serial + 1)
             if bucket_hosts or bucket_records:
                 kept_hosts.update(bucket_hosts)
@@ -596,6 +599,12 @@ class RegisterBuilder:
         return Register(
             RegisterStatus.READ, hosts=kept_hosts, records=kept_records, buckets=buckets
         )
+
+    def _select_taken_records(self, entries: Mapping[str, RecordEntry]) -> dict[str, RecordEntry]:
+        """Return the entries of records that others have now, so that pic takes none back."""
+        return {
+            name: entry for name, entry in entries.items() if entry.host in self.foreign_records
+        }
 
     def _without_expired(self, entries: Mapping[str, Entry]) -> dict[str, Entry]:
         """Return the entries that still matter: present, lately removed, protected or approved.

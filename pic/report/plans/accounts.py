@@ -210,7 +210,8 @@ def describe_none_exposed(
         PLANNED if outcome.lacks_record else describe_host_state(outcome, absent)
         for source in sources
         for outcome in source.hosts
-        if outcome.host
+        # Such a name resolves as its Ingress asks, although the record belongs to someone else.
+        if outcome.host and outcome.stop.reason is not Reason.RECORD_EXISTS
     )
     count = tally[Ending.REFUSED] + tally[PLANNED] + tally[FAILED]
     if not count or tally[Ending.EXPOSED] or tally[Ending.HELD] or tally[KEPT] or tally[UNKNOWN]:

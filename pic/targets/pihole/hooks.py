@@ -7,10 +7,14 @@ from pic.targets.base.hooks import EngineStep, Messages, Owners, TargetHooks, ma
 
 
 def _collect_owners(snapshot: Snapshot, plan: Plan) -> Owners:
+    records = snapshot.records or ()
+    # The engine also deletes a record whose line now belongs to someone else, and so stays.
+    foreign = {live.host for live in records} - {live.host for live in records if live.ours}
     before = {
         host: (ingress.owner,)
         for ingress in snapshot.ingresses
         for host in parse_managed_hosts([ingress])
+        if host not in foreign
     }
     return {**before, **{record.host: record.owners for record in plan.records}}
 

@@ -29,10 +29,17 @@ def describe_removal(removal: kinds.PlainRemoval, *, is_deployed: bool) -> HoldT
 def _explain_removal(removal: kinds.PlainRemoval) -> str:
     match removal:
         case kinds.AwaitedRemoval():
-            return (
+            reason = (
                 "nothing asks for it, but its source may still arrive, because the cluster was"
                 " rebuilt or pic has lost its register"
             )
+            if isinstance(removal.subject, RecordSubject):
+                reason = (
+                    "nothing asks for it, and the register does not know it. Either Pi-hole was"
+                    " restored from a backup, or its source may still arrive, because the cluster"
+                    " was rebuilt or pic has lost its register"
+                )
+            return reason
         case kinds.OutsideRemoval():
             return f"{wording.name_setting('namespaces')} does not list {removal.namespace}"
         case kinds.RemovalOfAllRecords():

@@ -131,14 +131,20 @@ def make_rules(cluster_id: str, stack_id: str, *, take_over: TakeOver = TakeOver
 
 
 def parse_records(lines: Sequence[str], rules: Rules) -> tuple[LiveRecord, ...]:
-    """Return each name and address of the lines once, sorted."""
-    unique = {
-        record
-        for text in lines
-        if (line := parse(text))
-        for record in _list_line_records(text, line, rules)
-    }
-    return tuple(sorted(unique, key=_make_sort_key))
+    """Return each name and address of the lines once, sorted.
+
+    Only foreign lines with a single name are repeated, because their number decides on a take-over.
+    """
+    unique = set()
+    candidates = []
+    for text in lines:
+        line = parse(text)
+        for record in _list_line_records(text, line, rules) if line else ():
+            if record.alone and not record.ours:
+                candidates.append(record)
+            else:
+                unique.add(record)
+    return tuple(sorted([*unique, *candidates], key=_make_sort_key))
 
 
 def _list_line_records(text: str, line: Line, rules: Rules) -> Iterator[LiveRecord]:
@@ -287,9 +293,9 @@ def _plan_line_change(
         rules.identify_maker(line) is Maker.OTHER_STACK for line in foreign.values()
     ):
         return LineChange(edit, text, tuple(foreign))  # this stack may have had that id before
-    # The host resolves as wanted already; a second line with the same address adds nothing.
     addresses = {line.ip for line in foreign.values()}
-    if ip in addresses:
+    # The host resolves as wanted already. With several lines, a user may rely on the others too.
+    if ip in addresses and not (may_replace and len(foreign) == 1):
         return None
     if not may_replace:
         raise make_conflict_error(edit, addresses, rules.take_over)

@@ -239,7 +239,7 @@ def test_each_ingress_that_the_run_changes_something_for_has_one_line_at_the_sta
 
 def test_an_update_that_is_not_counted_is_not_logged() -> None:
     outcome = Outcome(steps={"update": [urn(A), urn(B)]})
-    uncounted = counting.find_state_only_updates(DeployResult(NOTHING, outcome, unexpected=(B,)))
+    uncounted = counting.find_state_only_steps(DeployResult(NOTHING, outcome, unexpected=(B,)))
 
     lines = run_log.build_outcome_lines(
         outcome, replace(context(wanted(B)), only_in_state=uncounted)

@@ -6,9 +6,13 @@ import pytest
 
 from pic.engine.declare.hooks import Hooks
 from pic.model.ingress import Owner
+from pic.model.plan import LiveRecord, Plan
 from pic.planning.ownership.owner_kinds import Ownership
+from pic.snapshot.assemble import RawSnapshot, build_snapshot
 from pic.targets.base.hooks import HookContext
+from pic.targets.pihole.hooks import HOOKS
 from tests.support import engine
+from tests.support.api import ingress
 from tests.support.hooks import STACK, OneObjectTransport, hook_args
 from tests.support.wording import says
 
@@ -76,3 +80,13 @@ def test_no_record_is_deleted_if_pihole_was_not_read() -> None:
     error = call_record_hook("pic:pihole-before-delete", replace(read, unread_reasons=unread))
     assert says(str(error), "pihole", "no answer [temporary]")
     assert says(str(call_record_hook("pic:pihole-before-delete", None)), "Pi-hole")
+
+
+@pytest.mark.parametrize("is_ours", [True, False])
+def test_only_a_line_of_this_stack_is_reported_as_deleted(is_ours):
+    body = ingress("web", "app.lan")
+    body["metadata"]["annotations"] = {"pihole.io/managed-hosts": "app.lan"}
+    records = (LiveRecord("app.lan", "10.0.0.1", ours=is_ours),)
+    snapshot = build_snapshot(RawSnapshot({"Ingress": [body]}, records=records))
+
+    assert ("app.lan" in HOOKS.owners(snapshot, Plan())) is is_ours
