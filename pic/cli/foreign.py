@@ -9,13 +9,6 @@ from pic.settings.other_sources import FOLDER, PREFIX, PROJECT, PROJECT_FILES
 from pic.settings.project_file import advise_own_folder
 from pic.settings.stack_file import list_stacks, shorten_stack_name
 
-LINES = """\
-import pic
-
-options = pulumi.ResourceOptions(providers=[cluster])
-exposure = pic.Exposure("public", ingresses=[shop], tunnel_namespace="pangolin", opts=options)
-pulumi.export("hosts", exposure.hosts)"""
-
 
 @dataclass(frozen=True, slots=True)
 class Project:

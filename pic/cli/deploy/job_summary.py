@@ -10,6 +10,7 @@ from pathlib import Path
 
 from pic.cli.deploy import conclusion
 from pic.cli.deploy.deploying import ProtectionCheck, RunOutcome
+from pic.cli.deploy.protection_check import LOST
 from pic.cli.review.reporting import SUMMARY
 from pic.core import logs, runner_commands
 from pic.core.errors import PicError
@@ -42,7 +43,9 @@ def write(record: RunOutcome, error: PicError | None, environment: Mapping[str, 
             _build_junit_report(undone).write(GITLAB_TESTS, encoding="utf-8")
         elif environment.get("GITHUB_ACTIONS"):
             for host, why in undone:
-                runner_commands.print_annotation("warning", f"{host} is {why}")
+                # Each other cause is a state, such as "refused".
+                sentence = f"{host} {why}" if why.startswith(LOST) else f"{host} is {why}"
+                runner_commands.print_annotation("warning", sentence)
         if path:
             with Path(path).open("a", encoding="utf-8") as file:
                 file.write(f"### pic up\n\n{body}\n")

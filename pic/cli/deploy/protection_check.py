@@ -24,6 +24,8 @@ from pic.run import published_status
 from pic.run.run_context import RunContext
 from pic.run.survey import Survey, read_survey
 
+LOST = "has lost access without its replacement"
+
 
 def deploy_and_check(
     deploy: Callable[[], int],
@@ -158,9 +160,8 @@ def _build_loss_blocks(record: RunOutcome) -> list[Block]:
         return []
     # A first list with only unknown names needs no write, so its host need not be among these.
     undone = record.result.changes.names - conclusion.select_completed_changes(record.result).names
-    label = "has lost access without its replacement"
     return [
-        Block("!", notice.host, label, details=(format_sentence(notice.message),))
+        Block("!", notice.host, LOST, details=(format_sentence(notice.message),))
         for notice in record.context.plan.notices
         if notice.is_loss and notice.host and notice.host not in undone
     ]

@@ -80,7 +80,7 @@ def _derive_stack_settings(
         raise SettingsError(problems)
     access = listing.resolve_access(settings, environment, in_subprocess=True)
     cluster_id = listing.read_cluster_id(listing.connect_to_cluster(access), settings)
-    stack_id = stack_config.derive_stack_id(cluster_id, namespace, STACK)
+    stack_id = settings.stack_id or stack_config.derive_stack_id(cluster_id, namespace, STACK)
     return {**values, "clusterId": cluster_id, "stackId": stack_id}
 
 

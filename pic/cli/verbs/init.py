@@ -163,7 +163,8 @@ def _add_rare_flags(verb: argparse.ArgumentParser) -> None:
         "--register-namespace",
         metavar="NAMESPACE",
         help="where pic records who owns which host. Only the platform team should be able to"
-        " write there (default: usually pic at a terminal, and kube-system in a script)",
+        " write there (default: usually pic at a terminal. In a script, it is usually kube-system,"
+        " but with the operator it is the namespace of the tunnels)",
     )
     group.add_argument(
         "--tenants",
@@ -388,19 +389,17 @@ def _install_plugins(options: argparse.Namespace, environment: Mapping[str, str]
 
 
 def _offer_component(root: Path) -> None:
-    """Print the lines for a Python project of the user's.
+    """Point to the component if the folder has a Python project of the user's.
 
     Raises:
         RefusedError: It is such a project. A script must not go on as if it had one of pic.
     """
     project = foreign.read_project(root)
     if project and project.is_python:
-        print(foreign.LINES, flush=True)
         raise RefusedError(
             f"This folder has your own Pulumi project, {project.name}, so pic changed nothing. To"
-            " use pic here, install it in the project's environment, and add the lines above to"
-            " your program. Replace shop with your Ingress and cluster with your Kubernetes"
-            f" provider. Then run pulumi up ({wording.format_command('help')} component). Or"
+            " use pic here, add the component pic.Exposure to your program:"
+            f" {wording.format_command('help')} component shows how. Or"
             f" {project_file.advise_own_folder()}."
         )
 

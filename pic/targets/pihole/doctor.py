@@ -95,6 +95,25 @@ def check_pihole(
         yield from (make_skip(name, "the login failed") for name in AFTER_LOGIN)
 
 
+def describe_missing_rights(
+    settings: Settings, environment: Mapping[str, str], timeouts: connect.SessionTimeouts
+) -> str:
+    """Return why the password may not write records, with the remedy; empty if nothing says so.
+
+    Raises:
+        PiholeError: The login has failed.
+    """
+    if settings.pihole_api is not PiholeApi.V6:
+        return ""
+    client = connect.make_client(settings, timeouts)
+    with connect.lock_and_log_in(client, connect.read_password(environment), timeouts) as session:
+        findings = list(_check_session(session))
+    for finding in findings:
+        if finding.name == RIGHTS and finding.is_failure:
+            return ": ".join(filter(None, (finding.message, finding.remedy)))
+    return ""
+
+
 def _make_no_response_findings(error: PiholeError) -> Iterator[Finding]:
     # Nothing but the certificate can be a matter of trust before a login.
     failing = TLS if error.kind is FailureClass.AUTH else REACHED
@@ -142,6 +161,11 @@ def _check_tls(client: PiholeClient, settings: Settings) -> Finding:
 def _check_after_login(
     session: Session, settings: Settings, environment: Mapping[str, str]
 ) -> Iterator[Finding]:
+    yield from _check_session(session)
+    yield from run_check(RECORDS, lambda: _check_records(session, settings, environment))
+
+
+def _check_session(session: Session) -> Iterator[Finding]:
     response = session.request("GET", SESSIONS)
     if response.status == 200:
         yield from _check_with_session_list(session, response.data)
@@ -152,7 +176,6 @@ def _check_after_login(
         yield make_skip(SEATS, "Pi-hole does not show its sessions to this password")
     else:
         raise responses.make_refusal_error(response, "reading its sessions")
-    yield from run_check(RECORDS, lambda: _check_records(session, settings, environment))
 
 
 def _check_with_session_list(session: Session, content: Raw) -> Iterator[Finding]:

@@ -8,6 +8,7 @@ from pic.core.errors import PiholeError
 from pic.planning.dns.requests import describe_address_problem
 from pic.settings.parse import Settings
 from pic.targets.base.setup import SetupResult
+from pic.targets.pihole import doctor
 from pic.targets.pihole.client import connect
 from pic.targets.pihole.client.http import HttpTimeouts
 
@@ -26,9 +27,12 @@ def check_login(
     try:
         # Reading needs no cluster id, but a session asks for one.
         connect.read_contents(settings, settings.cluster_id or "unknown", environment, _TIMEOUTS)
+        problem = doctor.describe_missing_rights(settings, environment, _TIMEOUTS)
     except PiholeError as error:
+        problem = str(error)
+    if problem:
         # Not among the problems, whose exit code would stop scripts that set up Pi-hole later.
-        return SetupResult(unchecked=[str(error)])
+        return SetupResult(unchecked=[problem])
     return SetupResult(notes=[f"The Pi-hole at {settings.pihole_url} accepts the password."])
 
 

@@ -258,12 +258,13 @@ def test_another_verb_says_what_takes_its_place(pic, checkout, verb):
     assert files(checkout.root) == before
 
 
-def test_init_prints_the_lines_for_python_and_changes_nothing(pic, checkout):
+def test_init_points_to_the_page_of_the_component_and_changes_nothing(pic, checkout):
     before = files(checkout.root)
 
-    code, out, _ = pic("init")
+    code, out, err = pic("init")
 
-    assert (code, out, files(checkout.root)) == (3, f"{foreign.LINES}\n", before)
+    assert (code, out, files(checkout.root)) == (3, "", before)
+    assert says(err, "pic help component")
 
 
 def test_init_offers_no_lines_for_another_runtime(pic, checkout):

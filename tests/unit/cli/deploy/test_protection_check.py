@@ -120,6 +120,16 @@ def test_the_jobs_that_a_release_has_written_keep_their_exit_code(lab, forge):
         assert run_schedule(lab, forge=forge, without=FLAG)[0] == 0
 
 
+def test_the_warning_about_a_mistyped_role_is_a_sentence(lab):
+    lab.expose("wiki", sso_roles="Devs")
+    lab.up()
+    lab.expose("wiki", sso_roles="Dves")
+
+    code, log, _ = run_schedule(lab)
+
+    assert (code, f"::warning::{WIKI} has lost access" in log) == (6, True)
+
+
 def test_an_offline_site_and_a_refused_host_do_not_fail_the_job(lab):
     for site in lab.server.store.sites.values():
         site["online"] = False

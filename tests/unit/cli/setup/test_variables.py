@@ -59,6 +59,14 @@ def test_the_watcher_gets_a_stack_in_a_folder_of_its_own(tmp_path):
     assert (Path.cwd(), folder.exists()) == (tmp_path, False)
 
 
+def test_the_first_line_has_the_id_that_the_user_has_given(tmp_path, caplog):
+    environment = {**THREE, "KUBECONFIG": str(tmp_path / ENVIRONMENT["KUBECONFIG"])}
+    caplog.set_level("INFO", "pic")
+
+    with variables.enter_temporary_project(tmp_path, "dns", ["stackId=0a0a0a0a"], environment):
+        assert caplog.messages[-1].endswith(" 0a0a0a0a")
+
+
 def test_a_stack_file_or_a_pangolin_keeps_the_variables_from_being_the_stack(tmp_path):
     assert variables.is_stack_from_variables(
         tmp_path, THREE | {"PANGOLIN_SERVICE_HOST": "10.0.0.1"}
@@ -97,6 +105,16 @@ def test_init_writes_a_stack_for_pihole_alone_and_tries_the_password(is_right):
     assert "the-token" not in f"{settings} {result.text}"
     assert (result.exit_code, result.is_ready) == (0, is_right)
     assert says(result.text, "Pi-hole", varying=VARYING)
+
+
+@pytest.mark.parametrize("may_write", [True, False])
+def test_init_is_not_ready_with_an_app_password_that_cannot_write(may_write):
+    with PiHole(app_password=THREE["PIHOLE_API_TOKEN"], app_sudo=may_write) as pihole:
+        result, _ = init(THREE | {"PIHOLE_URL": pihole.url})
+
+        assert (pihole.sessions, pihole.writes) == (0, 0)
+    assert (result.exit_code, result.is_ready) == (0, may_write)
+    assert ("app_sudo" in result.text) is not may_write
 
 
 @pytest.mark.parametrize(
