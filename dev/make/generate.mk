@@ -8,7 +8,7 @@ expected: setup ## Rewrites the expected wording of messages; ARGS=tests/unit/cl
 docs: setup ## Writes the generated pages and files
 	@$(PY) -m dev.manual.docs
 
-pictures: setup ## Draws the pictures of the manual; needs Chromium
+pictures: toolchain ## Draws the pictures of the manual; needs Chromium
 	@$(PY) -m dev.manual.pictures
 
 # Each command names its platforms, so that every machine writes the same files. The lock for users has all, because macOS needs psutil.

@@ -1,7 +1,7 @@
 """Writes the pictures of docs/images: `make pictures`.
 
-All but the diagram show what pic really prints for the files in dev/pictured. pic reviews two
-commits without a cluster, so only git and a browser are needed.
+All but the diagram show what pic really prints for the files in dev/pictured. Only deployed hosts
+show who gets in, so the exposure page needs the toolchain, beside git and a browser.
 """
 
 import contextlib
@@ -17,6 +17,9 @@ from pathlib import Path
 
 from markdown_it import MarkdownIt
 
+from dev import toolchain
+from dev.controlplane import ControlPlane
+from dev.demos import practice
 from dev.harness import browser
 from dev.harness.workspace import ROOT
 from dev.manual import drawings
@@ -71,6 +74,29 @@ def printed(words: str, folder: Path) -> str:
     return subprocess.check_output(command, cwd=folder, env=_ENVIRONMENT, encoding="utf-8")
 
 
+def render_deployed_page() -> str:
+    """Deploy the branch main to a simulated Pangolin, and return its exposure page."""
+    tools = toolchain.resolve()
+    with (
+        ControlPlane(binaries=tools.controlplane) as plane,
+        practice.create_pangolin() as pangolin,
+        tempfile.TemporaryDirectory(prefix="pic-pictures-") as folder,
+    ):
+        plane.kubectl("apply", "-f", str(FILES / "backends.yaml"), "-f", str(FILES / "main.yaml"))
+        environment = {**_ENVIRONMENT, **tools.environment(), **practice.variables(pangolin)}
+        environment["KUBECONFIG"] = str(plane.kubeconfig)
+
+        def run_pic(*words: str) -> str:
+            command = [sys.executable, "-m", "pic", *words]
+            return subprocess.check_output(
+                command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, encoding="utf-8"
+            )
+
+        run_pic("init", "--config", "targets=pangolin-api", "--config", "defaultTunnel=home")
+        run_pic("up", "--yes")
+        return run_pic("page")
+
+
 def comment(folder: Path) -> str:
     """Return the comment that a pipeline posts for the branch, as a plain page."""
     shutil.copy(FILES / "branch.yaml", folder / "deploy" / "apps.yaml")
@@ -99,7 +125,7 @@ def main() -> None:
     (IMAGES / "request-path.svg").write_text(drawings.request_path(), encoding="utf-8")
     with project() as folder, browser.browser() as window:
         window.colours("light")
-        _photograph(window, printed(f"page {SOURCES}", folder), 1280, folder, "exposure-page.png")
+        _photograph(window, render_deployed_page(), 1280, folder, "exposure-page.png")
         _photograph(window, comment(folder), 900, folder, "pull-request-comment.png")
 
 
