@@ -29,7 +29,7 @@ def _read_release(package: Path) -> str:
         source = (package / "core/version.py").read_text(encoding="utf-8", errors="replace")
     except OSError:
         source = ""
-    match = re.search(r'^RELEASE = "([\w.]+)"', source, re.MULTILINE)
+    match = re.search(r'^RELEASE = "([\w.-]+)"', source, re.MULTILINE)
     return match[1] if match else "unknown"
 
 

@@ -3,6 +3,8 @@
 import tomllib
 from pathlib import Path
 
+import pytest
+
 from dev.harness.workspace import ROOT
 from pic.core.version import RELEASE, installed_version
 
@@ -23,11 +25,12 @@ def test_the_release_is_that_of_the_distribution() -> None:
     assert tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["version"] == RELEASE
 
 
-def test_another_copy_has_its_own_release(tmp_path: Path) -> None:
+@pytest.mark.parametrize("release", ["0.6.0", "0.10.0-rc.1"])
+def test_another_copy_has_its_own_release(tmp_path: Path, release: str) -> None:
     (tmp_path / "core").mkdir()
-    (tmp_path / "core/version.py").write_text('RELEASE = "0.6.0"\n')
+    (tmp_path / "core/version.py").write_text(f'RELEASE = "{release}"\n')
 
-    assert installed_version(tmp_path).startswith("0.6.0+")
+    assert installed_version(tmp_path).startswith(f"{release}+")
 
 
 def test_this_source_has_the_same_version_by_another_path(tmp_path: Path) -> None:
