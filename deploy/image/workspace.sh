@@ -24,3 +24,5 @@ python=$app/.venv/bin/python
 packages='import sysconfig; print(sysconfig.get_path("purelib"))'
 "$python" -m venv --without-pip .venv
 "$python" -c "$packages" > "$(.venv/bin/python -c "$packages")/image.pth"
+# `pulumi install` would also upgrade pip, setuptools and wheel. Without an index, pip keeps those of the image.
+printf '[global]\nno-index = true\n' > .venv/pip.conf

@@ -8,9 +8,14 @@ pic help troubleshooting > /dev/null
 python -v -c 'import pic.cli.main, pulumi_kubernetes' 2> /tmp/imports.txt
 if grep '^# code object from .*\.py$' /tmp/imports.txt; then exit 1; fi
 
-# This preview needs the engine, the language host, the SDKs and the Kubernetes plugin.
+# The Pulumi Kubernetes Operator runs `pulumi install` in a workspace like this one.
 cd "$(mktemp -d)"
 export PULUMI_BACKEND_URL="file://$PWD" PULUMI_CONFIG_PASSPHRASE=
+mkdir -p workspace/stacks
+sh /app/deploy/image/workspace.sh workspace
+pulumi --cwd workspace install --non-interactive > install.txt 2>&1 || { cat install.txt; exit 1; }
+
+# This preview needs the engine, the language host, the SDKs and the Kubernetes plugin.
 cat > Pulumi.yaml <<END
 name: check
 runtime: {name: python, options: {virtualenv: /app/.venv}}

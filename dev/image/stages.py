@@ -10,7 +10,7 @@ from dev.image.bases import PYTHON
 from dev.image.store import ISOLATION, Store, named
 from dev.toolchain.errors import ToolchainError
 
-LOCKS = ("requirements.txt", "deploy/backends.txt")
+LOCKS = ("requirements.txt", "deploy/backends.txt", "deploy/installers.txt")
 
 
 def build(store: Store, checkout: Path, image: str, python: str, pulumi: str) -> None:

@@ -211,7 +211,7 @@ def test_no_manifest_contains_a_secret() -> None:
 
 def test_no_file_names_a_package_registry() -> None:
     hosts = re.compile(r"pypi|docker\.io|ghcr\.io|quay\.io|registry\.[a-z]|--index-url|get\.pulumi")
-    files = [*FILES, *DEPLOY.glob("Containerfile*"), DEPLOY / "backends.txt"]
+    files = [*FILES, *DEPLOY.glob("Containerfile*"), *DEPLOY.glob("*.txt")]
     files += [ROOT / "docs" / "deploying.md"]
 
     assert [path.name for path in files if hosts.search(path.read_text())] == []
@@ -274,11 +274,19 @@ def test_packages_are_installed_only_with_hashes() -> None:
     )
 
 
-def test_the_image_has_the_tested_packages_of_the_backends() -> None:
+@pytest.mark.parametrize(
+    ("lock", "names"),
+    [
+        ("backends.txt", ("obstore", "psycopg", "psycopg-binary")),
+        ("installers.txt", ("setuptools", "wheel")),
+    ],
+)
+def test_the_image_installs_further_packages_in_the_tested_versions(lock, names) -> None:
     blocks = {it[1]: it[0] for it in BLOCK.finditer((ROOT / "requirements-dev.txt").read_text())}
-    packages = {it[1]: it[0] for it in BLOCK.finditer((DEPLOY / "backends.txt").read_text())}
+    packages = {it[1]: it[0] for it in BLOCK.finditer((DEPLOY / lock).read_text())}
 
-    assert packages == {name: blocks[name] for name in ("obstore", "psycopg", "psycopg-binary")}
+    assert packages == {name: blocks[name] for name in names}
+    assert f" -r {lock} " in CONTAINERFILE
 
 
 def test_the_image_runs_as_the_user_of_the_manifests() -> None:

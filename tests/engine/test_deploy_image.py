@@ -18,6 +18,7 @@ import pytest
 import yaml
 
 from dev.pihole import PiHole
+from dev.runners import network
 from tests.engine.records import IP, MANUAL, Registry
 from tests.engine.stage import SECONDS, PicRun, Stage
 from tests.support.containerfile import CONTAINERFILE, ROOT, copied_paths
@@ -28,6 +29,7 @@ pytestmark = pytest.mark.weekly
 
 PIC_USER = ("--map-user=65532", "--map-group=65532", "--keep-caps")
 UNSHARE = ("unshare", "--user", *PIC_USER, "--mount")
+LOCKS_OF_THE_BUILD = ("deploy/backends.txt", "deploy/installers.txt")
 READ_ONLY = """
 set -e
 for folder in "$TMPDIR" "$STATE"; do mount --bind "$folder" "$folder"; done
@@ -46,7 +48,7 @@ def lay_out(root: Path, stage: Stage) -> dict[str, str]:
     """Copy the files of the image to a folder, and return its environment."""
     for name in ("app", "home", "tmp"):
         (root / name).mkdir()
-    for path in (path for path in copied_paths() if path != "deploy/backends.txt"):
+    for path in (path for path in copied_paths() if path not in LOCKS_OF_THE_BUILD):
         copy = shutil.copytree if (ROOT / path).is_dir() else shutil.copy
         (root / "app" / path).parent.mkdir(exist_ok=True)
         copy(ROOT / path, root / "app" / path)
@@ -146,7 +148,10 @@ def test_a_login_to_pulumi_cloud_can_store_its_token(stage: Stage, tmp_path: Pat
 def test_the_commands_of_the_operator_expose_a_host_without_a_passphrase(
     stage: Stage, tmp_path: Path
 ) -> None:
-    """Runs what version 2.9 runs: see workspace_controller.go and the agent's server.go."""
+    """Runs what version 2.9 runs: see workspace_controller.go and the agent's server.go.
+
+    The steps that install have no network. The later ones need the cluster.
+    """
     stage.ingress("web", "www")
     overlay = ROOT / "deploy" / "overlays" / "pulumi-operator"
     spec = yaml.safe_load((overlay / "stack.yaml").read_text())["spec"]
@@ -168,11 +173,14 @@ def test_the_commands_of_the_operator_expose_a_host_without_a_passphrase(
     def pulumi(*words: str) -> PicRun:
         return in_pod("pulumi", *words, "--non-interactive")
 
-    prepared = [in_pod(*placed(tmp_path, init["command"])) for _ in ("start", "restart")]
+    def offline(*command: str) -> PicRun:
+        return start(workspace, environment, *network.isolated(command))
+
+    prepared = [offline(*placed(tmp_path, init["command"])) for _ in ("start", "restart")]
     missing = pulumi("stack", "select", "--stack", stage.name)
     steps = [
         *prepared,
-        pulumi("install"),
+        offline("pulumi", "install", "--non-interactive"),
         pulumi("stack", "init", stage.name),
         pulumi("stack", "select", "--stack", stage.name),
         pulumi("stack", "ls", "--json"),
