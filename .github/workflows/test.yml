@@ -1,4 +1,5 @@
-# Runs all that `make ci` runs and more, in parallel jobs. The workflow `release` waits for them too.
+# Runs the tests of what is pinned, in parallel jobs. The workflow `release` waits for them too.
+# So a test that installs the newest version of a package belongs in the workflow `newest`.
 name: test
 
 on:
@@ -23,12 +24,10 @@ jobs:
         arguments:
           - lint docs-site
           - servers test test-rest
-          - test-stranger # installs the newest Python, and runs make test on it
           - test-engine TESTS='tests/engine/test_[a-l]*.py'
           - test-engine TESTS='tests/engine/test_[!a-l]*.py'
           - test-engine WEEKLY=no TESTS='tests/cluster tests/browser tests/toolchain'
           - test-runners WEEKLY=no
-          - servers tutorial test-newest
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions:
@@ -46,3 +45,14 @@ jobs:
       # The runner's image has Chromium and PostgreSQL.
       - run: sudo apt-get update && sudo apt-get install --yes dnsmasq-base
       - run: make ${{ matrix.arguments }}
+
+  image:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false}
+      - run: docker build --file deploy/Containerfile --tag pic:test .
+      - run: docker run --rm --network none --volume "$PWD/dev:/mnt:ro" --entrypoint sh pic:test /mnt/image/check.sh

@@ -13,6 +13,7 @@ from dev.setup.programs import actionlint
 from tests.support.installed import required
 
 WORKFLOWS = ROOT / ".github/workflows"
+OF_A_PULL_REQUEST = ("test.yml", "newest.yml")
 
 
 def test_actionlint_finds_nothing():
@@ -23,16 +24,22 @@ def test_actionlint_finds_nothing():
     assert (result.returncode, result.stdout + result.stderr) == (0, "")
 
 
-def test_the_code_of_a_pull_request_gets_no_secret_and_cannot_write():
-    text = (WORKFLOWS / "test.yml").read_text()
-    workflow = yaml.safe_load(text)
-    (job,) = workflow["jobs"].values()
+def read_jobs(name):
+    return yaml.safe_load((WORKFLOWS / name).read_text())["jobs"]
 
-    # YAML reads `on` as a boolean. A tag starts these jobs only through the workflow `release`.
-    triggers = {"pull_request": None, "push": {"branches": ["main"]}, "workflow_call": None}
-    assert workflow[True] == triggers
-    assert job["permissions"] == {"contents": "read"}
-    assert job["steps"][0]["with"] == {"persist-credentials": False}
+
+@pytest.mark.parametrize(
+    ("name", "for_a_release"), [("test.yml", {"workflow_call": None}), ("newest.yml", {})]
+)
+def test_the_code_of_a_pull_request_gets_no_secret_and_cannot_write(name, for_a_release):
+    text = (WORKFLOWS / name).read_text()
+    workflow = yaml.safe_load(text)
+
+    # YAML reads `on` as a boolean. A tag starts jobs only through the workflow `release`.
+    assert workflow[True] == {"pull_request": None, "push": {"branches": ["main"]}, **for_a_release}
+    for job in workflow["jobs"].values():
+        assert job["permissions"] == {"contents": "read"}
+        assert job["steps"][0]["with"] == {"persist-credentials": False}
     assert "secrets." not in text
 
 
@@ -52,21 +59,37 @@ def list_commands(arguments):
     return commands, files
 
 
+def list_commands_of_workflows(*names):
+    commands, files = set(), []
+    for name in names:
+        job = read_jobs(name)["make"]
+        assert job["steps"][-1] == {"run": "make ${{ matrix.arguments }}"}
+        for arguments in job["strategy"]["matrix"]["arguments"]:
+            job_commands, job_files = list_commands(arguments)
+            commands |= job_commands
+            files += job_files
+    return commands, files
+
+
 def test_the_jobs_of_a_pull_request_run_all_that_make_ci_runs():
-    (job,) = yaml.safe_load((WORKFLOWS / "test.yml").read_text())["jobs"].values()
     expected_commands, expected_files = list_commands("ci")
 
-    commands, files = set(), []
-    for arguments in job["strategy"]["matrix"]["arguments"]:
-        job_commands, job_files = list_commands(arguments)
-        commands |= job_commands
-        files += job_files
+    commands, files = list_commands_of_workflows(*OF_A_PULL_REQUEST)
 
     # That command only begins the build early. `make toolchain` includes it.
     assert expected_commands - commands == {".venv/bin/python -m dev.toolchain --engine"}
     assert sorted(files) == sorted(expected_files)
     assert ROOT / "tests/engine/test_driver.py" in files
-    assert job["steps"][-1] == {"run": "make ${{ matrix.arguments }}"}
+
+
+def test_a_release_waits_for_no_test_that_installs_the_newest_versions():
+    unpinned = (
+        list_commands("test-stranger test-newest tutorial")[0] - list_commands("toolchain")[0]
+    )
+
+    assert len(unpinned) == 3
+    assert not unpinned & list_commands_of_workflows("test.yml")[0]
+    assert unpinned <= list_commands_of_workflows("newest.yml")[0]
 
 
 def test_the_script_for_a_fresh_machine_has_the_steps_of_make_ci():
@@ -94,23 +117,29 @@ def test_make_ci_runs_both_parts_of_the_python_tests_and_not_the_whole_again():
     assert sorted(parts) == [[], ["rest"]]  # without the flag, pytest runs the quick part
 
 
-@pytest.mark.parametrize("name", ["test.yml", "weekly.yml"])
+@pytest.mark.parametrize("name", [*OF_A_PULL_REQUEST, "weekly.yml"])
 def test_a_job_fails_if_a_program_is_missing(name):
-    (job,) = yaml.safe_load((WORKFLOWS / name).read_text())["jobs"].values()
-
-    assert job["env"]["PIC_NEEDS_PROGRAMS"] == "1"
+    assert read_jobs(name)["make"]["env"]["PIC_NEEDS_PROGRAMS"] == "1"
 
 
-def test_every_job_of_a_pull_request_may_create_namespaces():
-    (job,) = yaml.safe_load((WORKFLOWS / "test.yml").read_text())["jobs"].values()
+@pytest.mark.parametrize("name", OF_A_PULL_REQUEST)
+def test_every_job_of_a_pull_request_may_create_namespaces(name):
+    job = read_jobs(name)["make"]
 
     (step,) = (step for step in job["steps"] if "unprivileged_userns=0" in step.get("run", ""))
 
     assert "if" not in step
 
 
-def test_a_release_is_published_only_after_the_jobs_of_a_pull_request():
-    jobs = yaml.safe_load((WORKFLOWS / "release.yml").read_text())["jobs"]
+def test_each_commit_builds_and_checks_the_image_and_pushes_nothing():
+    _, build, check = (step.get("run") for step in read_jobs("test.yml")["image"]["steps"])
+
+    assert build == "docker build --file deploy/Containerfile --tag pic:test ."
+    assert re.fullmatch(r"docker run .*--network none .* pic:test /mnt/image/check\.sh", check)
+
+
+def test_a_release_is_published_only_after_the_workflow_test():
+    jobs = read_jobs("release.yml")
     (publisher,) = (job for job in jobs.values() if "write" in job["permissions"].values())
 
     assert jobs["test"] == {

@@ -1,0 +1,39 @@
+# Runs the tests that install the newest Python or the newest packages, as a user does.
+# Someone else's release can make them fail on any day, so the workflow `release` does not wait for them.
+name: newest
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+
+permissions: {}
+
+concurrency:
+  group: newest-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  make:
+    name: ${{ matrix.arguments }}
+    strategy:
+      fail-fast: false
+      matrix:
+        arguments:
+          - test-stranger # installs the newest Python, and runs make test on it
+          - servers tutorial test-newest
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    permissions:
+      contents: read
+    env:
+      PIC_NEEDS_PROGRAMS: "1" # As in make ci, a test fails if it lacks a program or a namespace.
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false}
+      - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
+        with: {python-version: "3.11"}
+      # The workflow `test` explains these two steps.
+      - run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
+      - run: sudo apt-get update && sudo apt-get install --yes dnsmasq-base
+      - run: make ${{ matrix.arguments }}
