@@ -100,7 +100,7 @@ jobs:
         run: printf '%s' "$PASSWORD" | docker login --username "$LOGIN" --password-stdin "${IMAGE%%/*}"
       - name: Install the emulator for arm64
         run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends qemu-user-static
-      - name: Build and push the image, with its SBOM
+      - name: Build the image with its SBOM, and push it without a tag
         id: image
         env:
           KUBERNETES_PLUGIN_SHA256_AMD64: ${{ inputs.plugin-sha256 }}
@@ -109,16 +109,22 @@ jobs:
           docker buildx create --use
           docker buildx build --file deploy/Containerfile --platform linux/amd64,linux/arm64 \
             --build-arg KUBERNETES_PLUGIN_SHA256_AMD64 --build-arg KUBERNETES_PLUGIN_SHA256_ARM64 \
-            --sbom=true --push --tag "$IMAGE:${GITHUB_REF_NAME#v}" --metadata-file "$RUNNER_TEMP/image.json" .
+            --sbom=true --output "type=image,name=$IMAGE,push-by-digest=true,name-canonical=true,push=true" \
+            --metadata-file "$RUNNER_TEMP/image.json" .
           digest=$(jq --exit-status --raw-output '."containerimage.digest"' "$RUNNER_TEMP/image.json")
           echo "digest=$digest" >> "$GITHUB_OUTPUT"
           echo "$IMAGE@$digest" > dist/image.txt
       - name: Run the image on both architectures
         run: |
+          image=$(cat dist/image.txt)
           for platform in linux/amd64 linux/arm64; do
             docker run --rm --pull always --platform "$platform" --network none --volume "$PWD/dev:/mnt:ro" \
-              --entrypoint sh "$IMAGE:${GITHUB_REF_NAME#v}" /mnt/image/check.sh
+              --entrypoint sh "$image" /mnt/image/check.sh
+            # Docker keeps only one architecture under a digest, and refuses to overwrite it.
+            docker image rm "$image"
           done
+      - name: Give the checked image its version
+        run: docker buildx imagetools create --tag "$IMAGE:${GITHUB_REF_NAME#v}" "$(cat dist/image.txt)"
       # A repository that is not public can attest only on GitHub Enterprise Cloud.
       - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         if: github.event.repository.visibility == 'public' || vars.ATTEST_PRIVATE == 'true'
@@ -135,8 +141,9 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: | # A tag that was made on GitHub's page for releases has its release already.
+          if [[ $GITHUB_REF_NAME = *-* ]]; then candidate=true; else candidate=false; fi
           gh release view "$GITHUB_REF_NAME" > /dev/null 2>&1 ||
-            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes
+            gh release create "$GITHUB_REF_NAME" --draft --prerelease="$candidate" --verify-tag --generate-notes
           gh release upload "$GITHUB_REF_NAME" dist/* --clobber
       # Helm uses the login of Docker. This step is last, because some registries allow no folder for charts.
       - name: Push the chart

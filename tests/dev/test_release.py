@@ -134,3 +134,62 @@ def test_the_packaged_chart_runs_the_published_image(root: Path) -> None:
     assert [it["image"] for it in pod["containers"]] == [f"{TAG['IMAGE']}:1.2.3"]
     for given in (values, {"mode": "pipeline"}):
         assert "WARNING" not in try_install(given, root / "dist/pic-1.2.3.tgz")[1]
+
+
+# Each program notes its arguments. The check fails in the architecture that BROKEN names.
+NOTING_PROGRAM = """#!/bin/sh
+echo "${0##*/} $*" >> calls
+case "${0##*/} $*" in
+  jq*) echo sha256:aa ;;
+  *"--platform $BROKEN --network none"* | "gh release view"*) exit 1 ;;
+esac
+"""
+
+
+def run_publishing_scripts(folder, tag, broken="nothing"):
+    """Run the scripts of the job `publish` until one fails, and return the calls of programs."""
+    for name in ("python3", "sudo", "docker", "jq", "gh", "helm"):
+        (folder / name).write_text(NOTING_PROGRAM)
+        (folder / name).chmod(0o755)
+    (folder / "dist").mkdir()
+    environment = {
+        "PATH": f"{folder}{os.pathsep}{os.environ['PATH']}",
+        "IMAGE": "i.example/pic",
+        "GITHUB_REF_NAME": tag,
+        "GITHUB_OUTPUT": "output",
+        "GITHUB_STEP_SUMMARY": "summary",
+        "BROKEN": broken,
+    }
+    for step in JOBS["publish"]["steps"]:
+        if subprocess.call(["bash", "-ec", step.get("run", "")], cwd=folder, env=environment):
+            break
+    return (folder / "calls").read_text().splitlines()
+
+
+def test_the_image_that_passed_both_checks_gets_the_version(tmp_path):
+    calls = run_publishing_scripts(tmp_path, "v1.2.3")
+
+    checks = [
+        call for call in calls if call.endswith(" i.example/pic@sha256:aa /mnt/image/check.sh")
+    ]
+    assert len(checks) == 2
+    assert [call for call in calls if "pic:1.2.3" in call] == [
+        "docker buildx imagetools create --tag i.example/pic:1.2.3 i.example/pic@sha256:aa"
+    ]
+    assert calls[-1].startswith("helm push")
+
+
+@pytest.mark.parametrize("platform", ["linux/amd64", "linux/arm64"])
+def test_nothing_gets_the_version_if_a_check_of_the_image_fails(tmp_path, platform):
+    calls = run_publishing_scripts(tmp_path, "v1.2.3", broken=platform)
+
+    assert f"--platform {platform} --network none" in calls[-1]
+    assert [call for call in calls if "1.2.3" in call] == []
+
+
+@pytest.mark.parametrize(("tag", "expected"), [("v1.2.3", "false"), ("v1.2.3-rc.1", "true")])
+def test_only_a_candidate_is_drafted_as_a_prerelease(tmp_path, tag, expected):
+    calls = run_publishing_scripts(tmp_path, tag)
+
+    (draft,) = (call for call in calls if call.startswith("gh release create"))
+    assert f" --prerelease={expected} " in draft
