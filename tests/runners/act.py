@@ -36,11 +36,15 @@ class Act:
 
     Attributes:
         secrets: What is stored on the forge.
+        job: The only job of a workflow that runs; empty for all.
+        artifacts: The files that the last run has uploaded.
     """
 
     def __init__(self, project: Project, source: Source, forge: FakeForge | None = None) -> None:
         self.project, self.source, self.forge = project, source, forge
         self.secrets: dict[str, str] = {}
+        self.job = ""
+        self.artifacts: list[Path] = []
 
     def store_kubeconfig(self, scope: str, content: str) -> None:
         self.secrets[f"KUBECONFIG_{scope.upper()}"] = content
@@ -91,16 +95,18 @@ class Act:
         command = [
             *(required(programs.act), name, f"--workflows={workflow}", *_FLAGS),
             *(f"--eventpath={folder}/event.json", f"--secret-file={folder}/secrets.yml"),
-            f"--action-cache-path={folder}/runner",
+            *(f"--action-cache-path={folder}/runner", f"--job={self.job}"),
             *(f"--env={key}={value}" for key, value in given.items()),
             *(f"--local-repository={it}" for it in self._actions(workflow, folder)),
         ]
         result = machine.run(command, clone)
         assert "***" not in result.log, "act has masked a secret"
         assert re.search("Job (succeeded|failed)", result.log), "no job has run"
-        for path in folder.glob("artifacts/*/*"):
-            assert re.fullmatch(rf"pic-[a-z]+-{self.forge.stack}", path.parent.name)
-            self.forge.files[path.name] = path.read_bytes()
+        self.artifacts = sorted(folder.glob("artifacts/*/*"))
+        if self.forge:
+            for path in self.artifacts:
+                assert re.fullmatch(rf"pic-[a-z]+-{self.forge.stack}", path.parent.name)
+                self.forge.files[path.name] = path.read_bytes()
         if failed := re.search(r"exit status (\d+)", result.log):
             return Result(int(failed[1]), result.log)
         return result

@@ -40,16 +40,16 @@ class Source:
 
     @cached_property
     def from_git(self) -> Path:
-        return self._installed(f"git+{URL}")
+        return self.install(f"git+{URL}")
 
     @cached_property
     def from_wheel(self) -> Path:
         dist = self._laptop.new_folder()
         command = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", dist]
         assert self._laptop.run(command, self.folder).code == 0
-        return self._installed(*dist.iterdir())
+        return self.install(*dist.iterdir())
 
-    def _installed(self, requirement: str | Path) -> Path:
+    def install(self, requirement: str | Path) -> Path:
         venv = self._laptop.new_folder()
         pip = [venv / "bin/pip", "install", "--quiet", "--no-deps", "--no-compile", requirement]
         for command in (["python3", "-I", "-m", "venv", venv], pip):
