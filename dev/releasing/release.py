@@ -33,9 +33,14 @@ def _name_version(root: Path, ref: str) -> None:
     tag = _TAG.fullmatch(ref)
     if not tag:
         raise SystemExit("run this workflow on a tag such as v1.2.3 or v1.2.3-rc.1")
-    for name, key in (("pyproject.toml", "version"), ("pic/core/version.py", "RELEASE")):
+    # `pic init` names a wheel by the package's version, and pip accepts only Python's spelling.
+    in_python = tag[1].replace("-alpha.", "a").replace("-beta.", "b").replace("-rc.", "rc")
+    for name, key, version in (
+        ("pyproject.toml", "version", in_python),
+        ("pic/core/version.py", "RELEASE", tag[1]),
+    ):
         path = root / name
-        path.write_text(re.sub(rf"(?m)^{key} = .*", f'{key} = "{tag[1]}"', path.read_text()))
+        path.write_text(re.sub(rf"(?m)^{key} = .*", f'{key} = "{version}"', path.read_text()))
 
 
 def name_repository(root: Path, url: str) -> None:

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from packaging.version import Version
 
 from dev.harness.workspace import ROOT
 from dev.releasing import release
@@ -77,11 +78,12 @@ def test_only_a_tag_with_a_version_is_released(root: Path, ref: str) -> None:
         release.prepare(root, {**TAG, "GITHUB_REF": ref})
 
 
-def test_the_tag_names_the_version_without_a_commit(root: Path) -> None:
-    release.prepare(root, {**TAG, "GITHUB_REF": "refs/tags/v2.0.0-rc.1"})
+@pytest.mark.parametrize("version", ["2.0.0", "2.0.0-alpha.1", "2.0.0-beta.2", "2.0.0-rc.10"])
+def test_the_tag_names_the_version_without_a_commit(root: Path, version: str) -> None:
+    release.prepare(root, {**TAG, "GITHUB_REF": f"refs/tags/v{version}"})
 
-    assert 'version = "2.0.0-rc.1"' in (root / "pyproject.toml").read_text()
-    assert 'RELEASE = "2.0.0-rc.1"' in (root / VERSION).read_text()
+    assert f'version = "{Version(version)}"' in (root / "pyproject.toml").read_text()
+    assert f'RELEASE = "{version}"' in (root / VERSION).read_text()
 
 
 @pytest.mark.parametrize(

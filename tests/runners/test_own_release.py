@@ -48,6 +48,10 @@ def test_the_tag_of_a_candidate_builds_a_wheel_and_a_chart_that_name_it(machine,
     }
     pic = source.install(files["pangolin_ingress_controller-1.2.3rc1-py3-none-any.whl"])
     assert machine.run([pic, "--version"], machine.folder).log.startswith("pic 1.2.3-rc.1+")
+    project = Project(machine)
+    project.init(pic, "--ci=github", "--only=review")
+    (vendored,) = project.folder.glob("vendor/*/*.whl")
+    assert source.install(vendored).exists()
     show = [required(programs.helm), "show", "values", files["pic-1.2.3-rc.1.tgz"]]
     values = yaml.safe_load(machine.run(show, machine.folder).log)
     assert values["image"]["repository"] == "ghcr.io/acme/apps"
