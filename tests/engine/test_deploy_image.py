@@ -187,7 +187,10 @@ def test_the_commands_of_the_operator_expose_a_host_without_a_passphrase(
         pulumi("up", "--yes", "--skip-preview", "--diff", "--exec-kind=auto.local"),
     ]
     imported = in_pod(".venv/bin/python", "-c", "import pic; print(pic.__path__[0])")
+    # With a network, pip would otherwise upgrade what the image has.
+    no_index = in_pod(".venv/bin/python", "-m", "pip", "config", "get", "global.no-index")
 
+    assert no_index.out == "true\n"
     assert "no stack named" in missing.err
     assert [step for step in steps if step.code] == []
     assert set(stage.identities()) == {stage.host("www")}
