@@ -143,7 +143,8 @@ jobs:
         run: | # A tag that was made on GitHub's page for releases has its release already.
           if [[ $GITHUB_REF_NAME = *-* ]]; then candidate=true; else candidate=false; fi
           gh release view "$GITHUB_REF_NAME" > /dev/null 2>&1 ||
-            gh release create "$GITHUB_REF_NAME" --draft --prerelease="$candidate" --verify-tag --generate-notes
+            gh release create "$GITHUB_REF_NAME" --draft --prerelease="$candidate" --verify-tag --generate-notes \
+              --notes "[What is new, and what you must do]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md)"
           gh release upload "$GITHUB_REF_NAME" dist/* --clobber
       # Helm uses the login of Docker. This step is last, because some registries allow no folder for charts.
       - name: Push the chart
