@@ -11,9 +11,13 @@ pytestmark = pytest.mark.engine
 WAITS = """
 import os, pathlib, threading
 import pulumi
-pathlib.Path("started").write_text(f"{os.getpid()}\\n")
-while True:
-    threading.Event().wait(0.05)
+try:
+    pathlib.Path("started").write_text(f"{os.getpid()}\\n")
+    while True:
+        threading.Event().wait(0.05)
+except KeyboardInterrupt:
+    pathlib.Path("interrupted").touch()
+    raise
 """
 
 
@@ -41,10 +45,11 @@ def test_an_interrupt_reaches_the_program_and_leaves_no_process(project):
     pid_in(project.root / "started")
 
     process.send_signal(signal.SIGINT)
-    printed, errors = process.communicate(timeout=60)
+    _, errors = process.communicate(timeout=60)
 
     assert (process.returncode != 0, errors) == (True, "")
-    assert "KeyboardInterrupt" in printed
+    # The output may lack the interrupt, if the SDK finds that the engine has stopped answering.
+    assert (project.root / "interrupted").exists()
     assert project.processes() == []
 
 
