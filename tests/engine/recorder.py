@@ -8,8 +8,9 @@ from pathlib import Path
 
 from dev.toolchain import Toolchain
 
+# Each call gets one line, although the message of a deployment has several if it names an actor.
 SCRIPT = """#!/bin/bash
-echo "$@" >> {calls}
+echo "$@" | paste -s -d ' ' - >> {calls}
 {pulumi} "$@" | tee -a {events}
 exit ${{PIPESTATUS[0]}}
 """
