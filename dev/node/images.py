@@ -80,6 +80,16 @@ def check_out_earlier(checkout: Path, folder: Path) -> None:
     archive.unlink()
 
 
+def copy_build_files(checkout: Path, folder: Path) -> None:
+    """Give an earlier release the checkout's Containerfile, and what that file needs.
+
+    Both images then share the stages that take long to build. The release keeps its own locks.
+    """
+    missing_locks = [name for name in stages.LOCKS if not (folder / name).exists()]
+    for name in ("deploy/Containerfile", "deploy/Containerfile.dockerignore", *missing_locks):
+        shutil.copy(checkout / name, folder / name)
+
+
 def write_outline(image: Image, device: str, folder: Path) -> None:
     """Write an archive of the image whose only file names the guest's device with the real ones."""
     _write(folder / f"{device}.tar", image.name, image.config, _tar({".disk": device.encode()}))
@@ -100,8 +110,7 @@ def _build_earlier(context: Context, store: Store) -> None:
     pulumi = bases.pulumi_base(store, python, files)
     with tempfile.TemporaryDirectory() as folder:
         check_out_earlier(context.checkout, Path(folder))
-        # With the same file, both images share the stage that takes long to build.
-        shutil.copy(context.checkout / "deploy/Containerfile", Path(folder, "deploy"))
+        copy_build_files(context.checkout, Path(folder))
         stages.build(store, Path(folder), f"{REPOSITORY}:{EARLIER}", python, pulumi)
 
 
