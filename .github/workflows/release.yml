@@ -91,6 +91,8 @@ jobs:
         with: {persist-credentials: false}
       - name: Give the image's source its version and its links
         run: python3 -m dev.releasing.release
+      - name: Write the text of the draft
+        run: python3 -m dev.releasing.draft > "$RUNNER_TEMP/draft.md"
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with: {name: dist, path: dist}
       - name: Log in to the registry
@@ -142,10 +144,12 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: | # A tag that was made on GitHub's page for releases has its release already.
           if [[ $GITHUB_REF_NAME = *-* ]]; then candidate=true; else candidate=false; fi
-          gh release view "$GITHUB_REF_NAME" > /dev/null 2>&1 ||
-            gh release create "$GITHUB_REF_NAME" --draft --prerelease="$candidate" --verify-tag --generate-notes \
-              --notes "[What is new, and what you must do]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md)"
-          gh release upload "$GITHUB_REF_NAME" dist/* --clobber
+          if gh release view "$GITHUB_REF_NAME" > /dev/null 2>&1; then
+            gh release upload "$GITHUB_REF_NAME" dist/* --clobber
+          else # GitHub may not find a new draft by its tag at once, so the same command uploads the files.
+            gh release create "$GITHUB_REF_NAME" dist/* --draft --prerelease="$candidate" --verify-tag \
+              --generate-notes --notes-file "$RUNNER_TEMP/draft.md"
+          fi
       # Helm uses the login of Docker. This step is last, because some registries allow no folder for charts.
       - name: Push the chart
         run: |

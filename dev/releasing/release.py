@@ -1,4 +1,4 @@
-"""Prepares a checkout for a release: names version, repository and image, and writes the SBOM.
+"""Prepares a checkout for a release: names version, repository and image, and adds files to `dist`.
 
 With a URL as its argument, it only names the repository.
 """
@@ -6,10 +6,14 @@ With a URL as its argument, it only names the repository.
 import json
 import os
 import re
+import shutil
 import sys
 import tomllib
 from collections.abc import Mapping
 from pathlib import Path
+
+# Without this file, an install of the wheel gets another Kubernetes plugin than the user's CI jobs.
+CONSTRAINTS = "constraints.txt"
 
 _URL = re.compile(r"https://[\w.-]+(:\d+)?(/[\w.-]+){2,}")
 # What Python, Helm and a registry all take as a version.
@@ -19,25 +23,34 @@ _IMAGE = re.compile(r"[\w.-]+(:\d+)?(/[a-z0-9._-]+)+")
 
 def prepare(root: Path, environment: Mapping[str, str]) -> None:
     """Make the package name the repository of this release, and list what it depends on."""
-    _name_version(root, environment["GITHUB_REF"])
+    _name_version(root, parse_tag(environment["GITHUB_REF"]))
     project = tomllib.loads((root / "pyproject.toml").read_text())["project"]
     name_repository(root, f"{environment['GITHUB_SERVER_URL']}/{environment['GITHUB_REPOSITORY']}")
     name_image(root, environment["IMAGE"])
     sbom = _sbom(project, (root / "requirements.txt").read_text())
     (root / "dist").mkdir(exist_ok=True)
     (root / "dist" / "pic.cdx.json").write_text(json.dumps(sbom, indent=2))
+    shutil.copy(root / "dev" / CONSTRAINTS, root / "dist")
 
 
-def _name_version(root: Path, ref: str) -> None:
-    """Give the package the version of the tag, so that `pic --version` names its image."""
+def parse_tag(ref: str) -> str:
+    """Return the version of a tag as Pulumi, Helm and a registry spell it, such as `1.2.3-rc.1`."""
     tag = _TAG.fullmatch(ref)
     if not tag:
         raise SystemExit("run this workflow on a tag such as v1.2.3 or v1.2.3-rc.1")
-    # `pic init` names a wheel by the package's version, and pip accepts only Python's spelling.
-    in_python = tag[1].replace("-alpha.", "a").replace("-beta.", "b").replace("-rc.", "rc")
+    return tag[1]
+
+
+def spell_for_python(version: str) -> str:
+    """Return a tag's version as the name of a wheel must have it, such as `1.2.3rc1`."""
+    return version.replace("-alpha.", "a").replace("-beta.", "b").replace("-rc.", "rc")
+
+
+def _name_version(root: Path, release: str) -> None:
+    """Give the package the version of the tag, so that `pic --version` names its image."""
     for name, key, version in (
-        ("pyproject.toml", "version", in_python),
-        ("pic/core/version.py", "RELEASE", tag[1]),
+        ("pyproject.toml", "version", spell_for_python(release)),
+        ("pic/core/version.py", "RELEASE", release),
     ):
         path = root / name
         path.write_text(re.sub(rf"(?m)^{key} = .*", f'{key} = "{version}"', path.read_text()))

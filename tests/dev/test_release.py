@@ -24,6 +24,7 @@ TAG = {
     "IMAGE": "images.example:5000/acme/pic",
 }
 VALUES, VERSION = "deploy/chart/values.yaml", "pic/core/version.py"
+CONSTRAINTS = "dev/constraints.txt"
 JOBS = yaml.safe_load((ROOT / ".github/workflows/release.yml").read_text())["jobs"]
 RULES, UNUSED = "deploy/chart/files/rules.yaml", "deploy/chart/templates/_unused.tpl"
 LINKING = ("pic/core/origin.py", "deploy/chart/Chart.yaml", "deploy/monitoring/rules.yaml")
@@ -31,7 +32,7 @@ LINKING = ("pic/core/origin.py", "deploy/chart/Chart.yaml", "deploy/monitoring/r
 
 @pytest.fixture
 def root(tmp_path: Path) -> Path:
-    for name in (*LINKING, VALUES, RULES, UNUSED, VERSION, "requirements.txt"):
+    for name in (*LINKING, VALUES, RULES, UNUSED, VERSION, CONSTRAINTS, "requirements.txt"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, tmp_path / name)
     (tmp_path / "pyproject.toml").write_text(
@@ -70,6 +71,12 @@ def test_the_sbom_has_each_locked_package(root: Path) -> None:
     lines = (root / "requirements.txt").read_text().splitlines()
     pins = [line.split()[0] for line in lines if line[:1].isalnum()]
     assert [f"{it['name']}=={it['version']}" for it in packages] == pins
+
+
+def test_a_release_carries_the_constraints(root: Path) -> None:
+    release.prepare(root, TAG)
+
+    assert (root / "dist/constraints.txt").read_text() == (ROOT / CONSTRAINTS).read_text()
 
 
 @pytest.mark.parametrize("ref", ["refs/heads/v1.2.3", "refs/tags/v1.2", "refs/tags/very-old"])
@@ -143,7 +150,9 @@ NOTING_PROGRAM = """#!/bin/sh
 echo "${0##*/} $*" >> calls
 case "${0##*/} $*" in
   jq*) echo sha256:aa ;;
-  *"--platform $BROKEN --network none"* | "gh release view"*) exit 1 ;;
+  *"--platform $BROKEN --network none"*) exit 1 ;;
+  "gh release view"*) test -e released ;;
+  "python3 -m dev.releasing.draft") echo the text ;;
 esac
 """
 
@@ -154,12 +163,14 @@ def run_publishing_scripts(folder, tag, broken="nothing"):
         (folder / name).write_text(NOTING_PROGRAM)
         (folder / name).chmod(0o755)
     (folder / "dist").mkdir()
+    (folder / "dist/pic.whl").touch()
     environment = {
         "PATH": f"{folder}{os.pathsep}{os.environ['PATH']}",
         "IMAGE": "i.example/pic",
         "GITHUB_REF_NAME": tag,
         "GITHUB_OUTPUT": "output",
         "GITHUB_STEP_SUMMARY": "summary",
+        "RUNNER_TEMP": str(folder),
         "BROKEN": broken,
     }
     for step in JOBS["publish"]["steps"]:
@@ -195,3 +206,22 @@ def test_only_a_candidate_is_drafted_as_a_prerelease(tmp_path, tag, expected):
 
     (draft,) = (call for call in calls if call.startswith("gh release create"))
     assert f" --prerelease={expected} " in draft
+
+
+def test_one_command_creates_the_draft_with_its_files_and_its_text(tmp_path):
+    calls = run_publishing_scripts(tmp_path, "v1.2.3")
+
+    _, create = (call for call in calls if call.startswith("gh "))
+    assert create.startswith("gh release create v1.2.3 dist/image.txt dist/pic.whl --draft ")
+    assert Path(create.partition(" --notes-file ")[2]).read_text() == "the text\n"
+
+
+def test_a_release_that_exists_only_gets_the_files(tmp_path):
+    (tmp_path / "released").touch()
+
+    calls = run_publishing_scripts(tmp_path, "v1.2.3")
+
+    assert [call for call in calls if call.startswith("gh ")] == [
+        "gh release view v1.2.3",
+        "gh release upload v1.2.3 dist/image.txt dist/pic.whl --clobber",
+    ]
