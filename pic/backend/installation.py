@@ -11,6 +11,7 @@ from pathlib import Path
 
 from pic.core import file_variables, wording
 from pic.core.errors import EngineError
+from pic.core.version import spell_for_pulumi
 
 Version = tuple[int, int, int]
 
@@ -105,7 +106,8 @@ def install_plugin(cli: str, environment: Mapping[str, str]) -> None:
     Raises:
         EngineError: The CLI failed.
     """
-    arguments = ["plugin", "install", "resource", "kubernetes", metadata.version(PLUGIN_SDK)]
+    version = spell_for_pulumi(metadata.version(PLUGIN_SDK))
+    arguments = ["plugin", "install", "resource", "kubernetes", version]
     reason = try_command([cli, *arguments, "--non-interactive"], environment)
     if reason is not None:
         raise EngineError(

@@ -10,6 +10,7 @@ from pathlib import Path
 # The image and the pipelines run pic without installing it, so no metadata can say this.
 RELEASE = "0.10.0"
 _PACKAGE = Path(__file__).parents[1]
+_STAGES = {"a": "alpha", "b": "beta", "rc": "rc"}
 
 
 @cache
@@ -21,6 +22,15 @@ def installed_version(package: Path = _PACKAGE) -> str:
             digest.update(b"\0".join((name.encode(), file.read(), b"")))
     release = RELEASE if package == _PACKAGE else _read_release(package)
     return f"{release}+{digest.hexdigest()[:8]}"
+
+
+def spell_for_pulumi(package_version: str) -> str:
+    """Return the version of a Python package as Pulumi demands it: `1.2.3rc1` is `1.2.3-rc.1`."""
+    prerelease = re.fullmatch(r"([\d.]+)(a|b|rc)(\d+)", package_version)
+    if not prerelease:
+        return package_version
+    release, stage, number = prerelease.groups()
+    return f"{release}-{_STAGES[stage]}.{number}"
 
 
 def _read_release(package: Path) -> str:

@@ -7,6 +7,7 @@ from pathlib import Path
 from pic.backend.installation import PLUGIN_SDK, find_cached_plugins, get_pulumi_home, parse_version
 from pic.cli.project_files import requirements
 from pic.core import wording
+from pic.core.version import spell_for_pulumi
 from pic.report.findings import Finding, make_failure, make_pass, make_skip, make_warning, run_check
 from pic.settings import project_file
 from pic.targets.base.doctor_context import DoctorContext
@@ -55,8 +56,8 @@ def _check_cli(context: DoctorContext) -> Iterator[Finding]:
 def _check_plugin(context: DoctorContext) -> Iterator[Finding]:
     name = "plugin"
     cached = find_cached_plugins(context.environment)
-    sdk = _read_installed_version(SDK)
-    version = parse_version(sdk or "")
+    sdk = _read_installed_version(SDK) or ""
+    version = parse_version(sdk)
     if version is None:
         yield make_failure(name, f"the Python package {SDK} is missing", f"install {REQUIREMENTS}")
     elif not PLUGIN_MINIMUM <= version < PLUGIN_END:
@@ -75,7 +76,7 @@ def _check_plugin(context: DoctorContext) -> Iterator[Finding]:
             name,
             f"kubernetes {sdk} is missing."
             f" {get_pulumi_home(context.environment)}/plugins has {versions}",
-            f"pulumi plugin install resource kubernetes {sdk}",
+            f"pulumi plugin install resource kubernetes {spell_for_pulumi(sdk)}",
         )
 
 

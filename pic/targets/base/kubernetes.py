@@ -3,6 +3,7 @@
 from functools import cache
 from importlib.metadata import version
 
+from pic.core.version import spell_for_pulumi
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Provider
 
@@ -14,7 +15,7 @@ BURST = 2000
 @cache
 def read_plugin_version() -> str:
     """Return the version of the plugin, which is that of its Python package."""
-    return version("pulumi-kubernetes")
+    return spell_for_pulumi(version("pulumi-kubernetes"))
 
 
 def build_provider(cluster_id: str, settings: Settings) -> Provider:

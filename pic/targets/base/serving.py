@@ -23,6 +23,7 @@ from pulumi.runtime.proto import provider_pb2_grpc
 from pic.backend import components
 from pic.core import component_wording, envelope, runner_commands, wording
 from pic.core.errors import FailureClass, PicError, TargetError
+from pic.core.version import spell_for_pulumi
 from pic.targets.base import partial
 
 DISTRIBUTION = "pangolin-ingress-controller"
@@ -125,7 +126,7 @@ async def serve(
 def read_provider_version(distribution: str = DISTRIBUTION) -> str:
     """Return the version of the provider, which equals the version of pic."""
     try:
-        return version(distribution)
+        return spell_for_pulumi(version(distribution))
     except PackageNotFoundError:
         return "0.0.0"
 

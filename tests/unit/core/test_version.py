@@ -6,7 +6,8 @@ from pathlib import Path
 import pytest
 
 from dev.harness.workspace import ROOT
-from pic.core.version import RELEASE, installed_version
+from dev.releasing.release import spell_for_python
+from pic.core.version import RELEASE, installed_version, spell_for_pulumi
 
 
 def version_of(folder: Path, source: str) -> str:
@@ -37,3 +38,8 @@ def test_this_source_has_the_same_version_by_another_path(tmp_path: Path) -> Non
     (tmp_path / "pic").symlink_to(ROOT / "pic")
 
     assert installed_version(tmp_path / "pic") == installed_version()
+
+
+@pytest.mark.parametrize("version", ["0.10.0", "0.10.0-rc.1", "1.2.3-beta.20", "4.35.0-alpha.1792"])
+def test_pulumi_gets_the_version_of_a_package_as_its_tag_spells_it(version):
+    assert spell_for_pulumi(spell_for_python(version)) == version

@@ -7,10 +7,13 @@ from pathlib import Path
 
 import pytest
 
+from pic.backend import installation
 from pic.backend.command import CommandResult
 from pic.cli.doctor import toolchain
 from pic.core.errors import EngineError
 from pic.report.findings import Finding
+from pic.targets.base import kubernetes
+from tests.support.deployed import write_executable
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.doctor_findings import fails, passes, skips
 from tests.support.wording import says
@@ -134,6 +137,18 @@ def distribution(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 def test_an_untested_version_of_the_python_package_is_a_failure(checkout: FakeCheckout) -> None:
     remedy = 'pip install "pulumi-kubernetes>=4.25.0,<5.0.0"'
     assert fails(findings(checkout)["plugin"], "plugin", "5.0.0", remedy)
+
+
+def test_pulumi_gets_a_prerelease_of_the_plugin_in_its_own_spelling(checkout, distribution):
+    (distribution / "METADATA").write_text("Name: pulumi-kubernetes\nVersion: 4.35.0a1792\n")
+    command = "plugin install resource kubernetes 4.35.0-alpha.1792"
+    write_executable(checkout.root / "cli", '#!/bin/sh\necho "$*" > "$0.arguments"\n')
+
+    installation.install_plugin(str(checkout.root / "cli"), {})
+
+    assert (checkout.root / "cli.arguments").read_text() == f"{command} --non-interactive\n"
+    assert findings(checkout)["plugin"].remedy == f"pulumi {command}"
+    assert kubernetes.read_plugin_version.__wrapped__() == "4.35.0-alpha.1792"
 
 
 def test_a_missing_python_package_is_a_failure(

@@ -8,6 +8,12 @@ def test_a_checkout_without_the_distribution_has_a_version_too() -> None:
     assert serving.read_provider_version("no-such-distribution") == "0.0.0"
 
 
+def test_a_candidate_reports_its_version_as_pulumi_spells_it(monkeypatch):
+    monkeypatch.setattr(serving, "version", lambda _: "1.2.3rc1")
+
+    assert serving.read_provider_version() == "1.2.3-rc.1"
+
+
 def test_a_rejected_credential_is_explained_at_one_resource_and_fails_each():
     servicer = serving.Servicer([], "1", None, "")
     rejected = PiholeError("wrong password", kind=FailureClass.AUTH)
