@@ -2,7 +2,8 @@
 
 A name that Pangolin does not know may be a typo, an invitation or someone who has left. It counts
 as a slip if this edit has added it and the host loses a member, or if the edit leaves the list
-without any known name.
+without any known name. Such a list is only an invitation if nobody loses access, and the host has a
+known member in its other list.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -59,15 +60,20 @@ class _Change:
     lost: Sequence[str]
 
     @property
-    def narrows_login(self) -> bool:
-        """Whether visitors who got in before now depend on the roles and users that stay."""
+    def loses_visitors(self) -> bool:
+        """Whether a way in ends: a member, another login, or the access without a login."""
         before, after = self.before, self.after
         return (
             bool(self.lost)
-            or (after.sso and not before.sso)
+            or (after.sso and not before.has_login)
             or (before.emails is not None and after.emails is None)
             or not after.credentials.keys() >= before.credentials.keys()
         )
+
+    @property
+    def narrows_login(self) -> bool:
+        """Whether some visitors newly depend on the roles and users that stay."""
+        return self.loses_visitors or (self.after.sso and not self.before.sso)
 
 
 def find_slips(
@@ -172,16 +178,18 @@ def _find_slip(change: _Change, source: Ingress, members: Members) -> Slip | Non
 def _is_left_without_members(change: _Change, source: Ingress, part: Part) -> bool:
     """Say whether this edit has left a host with a list whose names are all unknown.
 
-    It has if it changes that list, or if it takes away the last other way to log in.
+    It has if it takes away the last other way to log in. It also has if it changes that list,
+    unless nobody loses access and the other list admits someone.
     """
     records = _list_deployed_records(change.host)
     if not records:
         return change.narrows_login
     (present,) = access_annotations.summarise([source]).values()
+    has_members = bool(change.after.roles or change.after.users)
     if all(record.get(PASSING[part]) != present.get(PASSING[part]) for record in records):
-        return True
+        return change.loses_visitors or not has_members
     is_edited = present not in rollbacks.without_notes(change.host.entry.recorded_sources).values()
-    return is_edited and change.narrows_login and not (change.after.roles or change.after.users)
+    return is_edited and change.narrows_login and not has_members
 
 
 def _select_added_names(

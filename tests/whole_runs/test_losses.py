@@ -16,6 +16,7 @@ from tests.support.wording import says
 
 ROLE, DEVS_ONLY = {"sso_roles": "Ops"}, {"sso_roles": "Devs"}
 TEAM, BOB_ONLY = {"sso_users": "ann@example.com, bob@example.com"}, {"sso_users": "bob@example.com"}
+INVITED = {"sso_users": "cy@example.com"}
 NO_SECRET = {"password_secret_ref": "late"}
 LABEL = "without its replacement"
 slow = pytest.mark.slow
@@ -169,9 +170,47 @@ def test_a_removal_beside_an_older_unknown_name_passes(host, older):
 
 @slow
 def test_a_removal_beside_another_list_with_only_an_invitation_passes(host):
-    invited = {"sso_users": "cy@example.com"}
+    assert run_edit(host, {"sso_roles": "Devs, Ops"} | INVITED, ROLE | INVITED).code == 0
 
-    assert run_edit(host, {"sso_roles": "Devs, Ops"} | invited, ROLE | invited).code == 0
+
+@pytest.mark.parametrize(
+    ("old", "new", "admitted"),
+    [
+        (ROLE, ROLE | INVITED, {"ops"}),
+        pytest.param(BOB_ONLY, BOB_ONLY | {"sso_roles": "Auditors"}, {"bob"}, marks=slow),
+        pytest.param(ROLE | INVITED, ROLE | {"sso_users": "di@example.com"}, {"ops"}, marks=slow),
+        pytest.param(PASSWORD, PASSWORD | ROLE | INVITED, {"ops", "password"}, marks=slow),
+    ],
+    ids=["first user", "future role", "another user", "beside a password"],
+)
+def test_an_invitation_beside_a_member_of_the_other_list_only_warns(host, old, new, admitted):
+    run = run_edit(host, old, new)
+
+    assert (run.code, "warning" in run.out + run.err, host.admitted) == (0, True, admitted)
+
+
+@slow
+@pytest.mark.parametrize("way", ["controller", "gateway", "backends"])
+def test_such_an_invitation_passes_for_each_kind_of_source(host, way):
+    host.way = way
+
+    assert (run_edit(host, ROLE, ROLE | INVITED).code, host.admitted) == (0, {"ops"})
+
+
+@slow
+@pytest.mark.parametrize("old", [ROLE | BOB_ONLY, ROLE | PASSWORD, {}], ids=str)
+def test_only_unknown_users_beside_a_role_fail_the_job_if_someone_loses_access(host, old):
+    run = run_edit(host, old, ROLE | {"sso_users": "bob@exmaple.com"})
+
+    assert (run.code, host.admitted) == (6, {"ops"})
+
+
+def test_the_former_name_of_a_role_is_no_unknown_name(host):
+    host.deploy(sso_roles="Devs, Ops")
+    host.server.store.roles[OPS]["name"] = "SRE"
+    host.apply(**ROLE)
+
+    assert (host.run_job().code, host.admitted) == (0, {"ops"})
 
 
 @slow
