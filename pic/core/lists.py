@@ -11,7 +11,7 @@ Spaces separate nothing, because the names of roles and sites may have some.
 
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 # The limit keeps the time linear for a text that is full of quotes which never close.
 _QUOTED = r""" "(?>(?:[^"\\\n]|\\.){0,320})" | '(?>(?:[^'\n]|''){0,320})' """
@@ -24,6 +24,9 @@ _TOKEN = re.compile(
 )
 # In YAML, each # after a space begins a comment, unless it is within quotes.
 _QUOTED_OR_YAML_COMMENT = re.compile(rf"(?<![^\s,\[]) ({_QUOTED}) | (?<!\S)\#.*", re.VERBOSE)
+_DASH = re.compile(r"^[ \t]*- ", re.MULTILINE)
+# The first word of a comment, with the dash, quote or bracket that an item may have before it.
+_FIRST_WORD = re.compile(r"""^[#\s]+-?[\s\["']*\w*""")
 
 
 def split_items(text: str) -> list[str]:
@@ -33,18 +36,35 @@ def split_items(text: str) -> list[str]:
     return [_unquote_item(token.strip()) for token in tokens if token]
 
 
-def find_doubtful_comments(text: str, *, is_yaml: bool = False) -> list[str]:
+def find_doubtful_comments(
+    text: str, *, is_yaml: bool = False, has_item: Callable[[str], bool] | None = None
+) -> list[str]:
     """Return the comments of a list that may have swallowed later items.
 
     YAML joins the lines below `>-`, so a comment there runs on to the end of the text, or to the
-    next empty line. `is_yaml` says that a YAML parser reads the list, and not `split_items`.
+    next empty line.
+
+    Args:
+        text: The list.
+        is_yaml: Whether a YAML parser reads the list, and not `split_items`.
+        has_item: Says whether a text has a whole item. Without it, any words may be an item.
     """
     text = text.strip()
+    has_dashes = bool(_DASH.search(text))
     doubtful = []
     for start, comment in _find_comments(text, is_yaml=is_yaml):
         line_before = text[text.rfind("\n", 0, start) + 1 : start]
-        follows_item = bool(line_before.strip(" \t-["))
-        if "\n" not in text or (follows_item and ("," in comment or " - " in comment)):
+        has_own_line = "\n" in text and not line_before.strip(" \t-[")
+        # An item that begins such a line is commented out on purpose.
+        suspect = _FIRST_WORD.sub("", comment) if has_own_line else comment
+        if has_dashes and not re.search(r",\s", line_before):
+            suspect = suspect.partition(" - ")[2]  # A later item would have brought its dash.
+        if has_item:
+            is_doubtful = has_item(suspect)
+        else:
+            has_separator = "," in comment or " - " in comment
+            is_doubtful = "\n" not in text or (has_separator and not has_own_line)
+        if suspect and is_doubtful:
             doubtful.append(comment.rstrip())
     return doubtful
 

@@ -41,7 +41,7 @@ _SECRET = re.compile(HOST_PATTERN.replace("A-Z", ""))
 # ASCII without the space and the backtick, which would end the rule of the proxy.
 _PATH = re.compile(r"/[!-_a-~]*")
 _RULE_IN_COMMENT = re.compile(
-    r"""\b(deny|pass)[\s,"']+(?=([\w-]{1,20})[\s,"']+(\S{1,1000}))""", re.IGNORECASE
+    r"""\b(allow|deny|pass)[\s,"']+(?=([\w-]{1,20})[\s,"']+(\S{1,1000}))""", re.IGNORECASE
 )
 _REPLACEMENT = re.compile(r"[!-_a-~]+")
 
@@ -114,11 +114,16 @@ def find_doubtful_rule_comments(text: str) -> list[str]:
     """Return the comments of a valid list of rules that may have swallowed later rules."""
     if "#" not in text:
         return []
-    return lists.find_doubtful_comments(text, is_yaml=not isinstance(_load_yaml(text), str))
+    is_yaml = not isinstance(_load_yaml(text), str)
+    return lists.find_doubtful_comments(text, is_yaml=is_yaml, has_item=_has_rule)
+
+
+def _has_rule(comment: str) -> bool:
+    return any(find_rules_in_comment(comment))
 
 
 def find_rules_in_comment(comment: str) -> Iterator[AccessRule]:
-    """Yield each `deny` and `pass` that a comment has, in whichever spelling of a list."""
+    """Yield each valid rule that a comment has, in whichever spelling of a list."""
     for action, match, rest in _RULE_IN_COMMENT.findall(comment):
         # A comma may end the rule, or belong to a value such as POST,PUT.
         for value in (rest, rest.partition(",")[0]):

@@ -27,14 +27,14 @@ def check_list(key: str, text: str) -> Iterator[Problem]:
         shown = ignored if len(ignored) <= _MOST_SHOWN else f"{ignored[:_MOST_SHOWN]}..."
         message = (
             f"pic ignores {shown!r} in {key}, because a comment runs to the end of its line, and"
-            " YAML joins the lines below >-. Write the list below | instead, and give each comment"
-            " a line of its own"
+            " YAML joins the lines below >-. pic cannot see whether your list is below | or >-."
+            " In both cases, move the comment to a line above the annotation's name"
         )
         yield Problem(Reason.RULE_DOUBTFUL, message, urgent=True)
 
 
 def find_swallowed_rules(source: Ingress) -> set[AccessRule]:
-    """Return each `deny` and `pass` that such a comment has in the rules of a source."""
+    """Return each rule that such a comment has in the rules of a source."""
     try:
         comments = _find_comments(_RULES, (source.annotations.get(_RULES) or "").strip())
     except access_values.UnusableError:

@@ -1,8 +1,10 @@
 """Tests the spellings of a list, and that each annotation and setting takes all of them."""
 
 import json
+from textwrap import indent
 
 import pytest
+import yaml
 
 from pic.core import lists
 from pic.model.ingress import Ingress
@@ -108,6 +110,11 @@ def test_an_annotation_takes_each_spelling(spelt, name, items):
         ("ann,\n# kim, eve,\nbob", []),
         ("- ann\n# - kim\n- # eve, joe\n- bob", []),
         ("C# team, Team #1, #k3x9", []),
+        ("- Ops  # on call\n", []),
+        ("- ann  # owner, lead\n- bob", []),
+        ("- ann, # owner bob", ["# owner bob"]),
+        ("- ann, bob # owners, kim", ["# owners, kim"]),
+        ("- ann\n# the others - kim", []),
         ("\"a # b\", 'c # d'", []),
     ],
 )
@@ -123,7 +130,7 @@ def test_a_comment_that_may_have_swallowed_items_is_found(text, ignored):
         ("whitelist-emails", "*@example.com,", "# partners bob@example.org"),
         ("rules", "deny path /admin/*,", "# staff only deny path /metrics"),
         ("rules", "- deny path /admin/*", "#staff - deny path /metrics"),
-        ("rules", '["deny path /a#b"]', "# staff only"),
+        ("rules", '["deny path /a#b"]', "# was: deny path /b"),
     ],
 )
 def test_an_annotation_warns_of_such_a_comment_and_is_read_without_it(name, first, rest):
@@ -134,7 +141,45 @@ def test_an_annotation_warns_of_such_a_comment_and_is_read_without_it(name, firs
     (problem,) = options.problems
     assert (options, problem.reason) == (annotations.read({key: first}), Reason.RULE_DOUBTFUL)
     assert says(problem.message, rest, key, "below |")
-    assert annotations.read({key: f"{first}\n{rest}\n"}).problems == ()
+
+
+@pytest.mark.parametrize(
+    ("sign", "lines", "is_doubted"),
+    [
+        (">-", ["deny path /a,", "", "# monitoring", "deny path /b"], True),
+        (">-", ["- deny path /a", "", "# monitoring", "- deny path /b"], True),
+        (">-", ["- deny path /a", "", "# ------", "- deny path /b"], True),
+        (">-", ["deny path /a,", "", "# deny path /b,", "deny path /c"], True),
+        (">-", ["deny path /a,  # staff", "deny COUNTRY_IS_NOT DE"], True),
+        (">-", ["deny path /a,  # office", "allow cidr 10.0.0.0/8"], True),
+        (">-", ["deny path /a  # staff only, ticket 12"], False),
+        ("|", ["# We only allow IP ranges of the office", "deny path /a,", "deny path /b"], False),
+        ("|", ["- allow cidr 10.0.0.0/8  # office, 2nd floor - until March"], False),
+        ("|", ["- deny method POST,PUT  # was: deny path /b"], False),
+        ("|", ["# off for the scraper: deny path /b", "- deny path /a"], False),
+        ("|", ["- deny path /a", "# - deny path /b  # for the scraper"], False),
+        ("|", ["- deny path /a", "#- [deny, path, /b]"], False),
+        ("|", ["deny path /a,", "# deny path /b,"], False),
+        ("|", ["[", '  # "deny path /b",', '  "deny path /a"', "]"], False),
+        # Folding gives the same text as these two have.
+        ("|", ["deny path /a", "# was: deny path /b"], True),
+        ("|", ["deny path /a,", "# deny path /b, deny path /c"], True),
+    ],
+)
+def test_a_comment_among_rules_is_doubted_for_the_rule_that_it_may_contain(sign, lines, is_doubted):
+    def read_problems(body, above=""):
+        manifest = f"{above}\n{annotations.PREFIX}rules: {sign}\n" + indent("\n".join(body), "  ")
+        return [problem.reason for problem in annotations.read(yaml.safe_load(manifest)).problems]
+
+    assert read_problems(lines) == [Reason.RULE_DOUBTFUL] * is_doubted
+    # This follows the warning's advice.
+    comments = "\n".join(f"#{line.partition('#')[2]}" for line in lines)
+    assert read_problems([line.partition("#")[0].rstrip() for line in lines], comments) == []
+
+
+@pytest.mark.parametrize(("first", "count"), [("- deny path /a", 0), ("- deny path /a,", 1)])
+def test_among_dashes_a_rule_without_its_dash_counts_only_after_a_comma(first, count):
+    assert len(access_values.find_doubtful_rule_comments(f"{first} # staff deny path /b")) == count
 
 
 def test_the_names_for_pihole_warn_of_such_a_comment():
@@ -154,7 +199,7 @@ def test_the_names_for_pihole_warn_of_such_a_comment():
     ("comment", "rules"),
     [
         ("# old deny ip 192.0.2.1,deny path admin/*", {"deny ip 192.0.2.1", "deny path /admin/*"}),
-        ("# - DENY method PUT,POST - allow path /x", {"deny method POST,PUT"}),
+        ("# - DENY method PUT,POST - allow path /x", {"deny method POST,PUT", "allow path /x"}),
         ('# "pass path /a", ["deny", "country", "nl"]]', {"pass path /a", "deny country NL"}),
         ("# deny everyone else, and pass it on", set()),
     ],
