@@ -44,7 +44,15 @@ def test_a_comment_that_swallows_a_deployed_deny_is_held(host):
 @slow
 @pytest.mark.parametrize("way", ["own", "controller", "gateway", "backends"])
 @pytest.mark.parametrize(
-    "new", ["deny path /admin*", "- deny path /admin/*;", "- deny path /x # - deny path /admin/*"]
+    "new",
+    [
+        "deny path /admin*",
+        "deny path /admin/",
+        "deny path /#/admin/*",
+        "- deny path /admin/*;",
+        "- deny path /x # - deny path /admin/*",
+        "deny path /x,\n# the console deny path /admin/*",
+    ],
 )
 def test_each_slip_is_held_for_each_kind_of_source_until_it_is_corrected(host, way, new):
     host.way = way
@@ -52,6 +60,37 @@ def test_each_slip_is_held_for_each_kind_of_source_until_it_is_corrected(host, w
     assert edit_rules(host, NO_ADMIN, new).report["held"]
     assert (host.admits("stranger"), host.admits("stranger/admin/x")) == (True, False)
     assert host.deploy(rules=NO_ADMIN).code == 0
+
+
+def test_a_final_slash_in_place_of_the_star_does_not_open_the_folder(host):
+    run = edit_rules(host, NO_ADMIN, "deny path /admin/")
+
+    assert (host.admits("stranger"), host.admits("stranger/admin/x")) == (True, False)
+    assert says(list_hold_reasons(run)[0], "deny path /admin/ replaces deny path /admin/*")
+
+
+@slow
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("deny path /admin/*", "deny path /admin"),
+        ("deny path /admin/*", "pass path /admin/"),
+        ("deny path /*", "deny path /"),
+        ("pass path /admin/*, allow path /*", "pass path /admin/, allow path /*"),
+        (f"pass cidr 10.0.0.0/8, {NOBODY_ELSE}", "pass cidr 10.0.0.0/8, deny cidr 0.0.0.0/0"),
+    ],
+)
+def test_a_rule_that_loses_its_star_or_its_twin_for_ipv6_is_held_beside_a_login(host, old, new):
+    run = edit_rules(host, old, new, sso_roles="Ops")
+
+    assert (run.code, len(run.report["held"])) == (8, 1)
+
+
+@slow
+def test_a_folder_that_another_rule_covers_needs_no_star(host):
+    old, new = "deny path /admin/x/*, deny path /y", "deny path /admin/x, deny path /admin/*"
+
+    assert (edit_rules(host, old, new).code, host.admits("stranger/y")) == (0, True)
 
 
 @slow
@@ -84,8 +123,10 @@ def test_the_digest_approves_a_doubted_edit(host):
             marks=slow,
         ),
         pytest.param(f"- deny path /x\n{NO_ADMIN}", f"- deny path /x\n# {NO_ADMIN}", marks=slow),
+        pytest.param(NO_ADMIN, "- deny path /x  # was: deny path /admin/*\n", marks=slow),
+        pytest.param(f"- deny path /admin/\n{NO_ADMIN}", "deny path /admin/", marks=slow),
     ],
-    ids=["older doubt", "moved", "older comment", "line commented out"],
+    ids=["older doubt", "moved", "older comment", "line commented out", "note", "older slash"],
 )
 def test_a_removal_without_a_new_doubt_is_deployed(host, old, new):
     assert (edit_rules(host, old, new).code, host.admits("stranger/admin/x")) == (0, True)

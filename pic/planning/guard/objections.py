@@ -78,6 +78,14 @@ class DoubtedLoss:
 
 
 @dataclass(frozen=True, slots=True)
+class OpenedFolder:
+    """A `deny` or `pass` for `X/*`, and the rule for only `X` that an edit puts in its place."""
+
+    rule: AccessRule
+    replacement: AccessRule
+
+
+@dataclass(frozen=True, slots=True)
 class SeemingRestriction:
     """A rule that seems to replace the login, but keeps nobody out."""
 
@@ -98,6 +106,7 @@ Objection = (
     | BroadAllowRule
     | IneffectiveRule
     | DoubtedLoss
+    | OpenedFolder
     | SeemingRestriction
     | UnappliedProtection
 )
@@ -167,6 +176,8 @@ def describe_objection(objection: Objection) -> str:  # noqa: C901, PLR0911, PLR
             return f"{rule} would have no effect below {allow}"
         case DoubtedLoss(rule, doubt):
             return f"the edit takes away {rule}, and brings a doubt (RuleDoubtful): {doubt}"
+        case OpenedFolder(rule, replacement):
+            return f"{replacement.written} replaces {rule}, and matches nothing below that path"
         case SeemingRestriction(rule):
             return (
                 f"{rule} looks like a restriction, but only a list of addresses that ends with"

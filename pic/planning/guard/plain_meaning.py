@@ -17,6 +17,7 @@ from pic.planning.guard.objections import (
     DoubtedLoss,
     IneffectiveRule,
     Objection,
+    OpenedFolder,
     PlainObjection,
 )
 from pic.planning.hosts import rule_doubts
@@ -51,7 +52,7 @@ def find_excess(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) 
 def find_doubted_loss(
     before: AccessPolicy, wanted: AccessPolicy, sources: Sequence[Ingress]
 ) -> Objection | None:
-    """Return an objection if an edit takes away a `deny` or `pass`, and brings a new doubt."""
+    """Return an objection if an edit takes away a `deny` or `pass`, probably by a slip."""
     lost = [rule for rule in before.rules if rule.action != ALLOW and rule not in wanted.rules]
     if not (lost and widens_rules(wanted, before.rules, wanted.rules)):
         return None
@@ -59,11 +60,26 @@ def find_doubted_loss(
     for rule in lost:
         if rule in swallowed:
             return DoubtedLoss(rule, "a comment may have swallowed that rule")
+        if replacement := _find_rule_without_star(rule, before.rules, wanted):
+            return OpenedFolder(rule, replacement)
     older_doubts = rule_doubts.find_doubts(before.rules, has_login=before.has_login)
     doubted_before = {rule for doubt in older_doubts for rule in doubt.rules}
     for doubt in rule_doubts.find_doubts(wanted.rules, has_login=wanted.has_login):
         if not doubted_before.issuperset(doubt.rules):
             return DoubtedLoss(lost[0], doubt.message)
+    return None
+
+
+def _find_rule_without_star(
+    lost: AccessRule, old: Rules, wanted: AccessPolicy
+) -> AccessRule | None:
+    """Return the new rule for `X` that has replaced one for `X/*`, if that opens the folder."""
+    for position, rule in enumerate(wanted.rules):
+        is_new_path = rule.match == "path" and rule.action != ALLOW and rule not in old
+        if is_new_path and lost.value == f"{rule.value.removesuffix('/')}/*":
+            restored = (*wanted.rules[:position], lost, *wanted.rules[position:])
+            if widens_rules(wanted, restored, wanted.rules):
+                return rule
     return None
 
 

@@ -49,6 +49,12 @@ def find_unreliable_rules(rules: Rules, *, has_login: bool) -> Iterator[RuleDoub
     for rule in rules:
         if rule.depends_on_version:
             yield RuleDoubt((rule,), f"{_describe_readings(rule)}. {_advise_plain_path(rule)}")
+        if rule.match == "path" and "#" in rule.value:
+            message = (
+                f"{rule} matches no request, because a browser does not send the # and what"
+                " follows it. Name a path that the browser requests, or remove the rule"
+            )
+            yield RuleDoubt((rule,), message)
         if _has_separator(rule):
             message = (
                 f"{rule} has only one path, because Pangolin takes a comma or a semicolon for a"
@@ -97,7 +103,7 @@ def _find_seeming_endings(rules: Rules) -> Iterator[RuleDoubt]:
         if rule.value == _HIDDEN_FILES:
             # Below `allow path /.well-known/*`, it rightly refuses the other hidden files.
             exceptions = [earlier for earlier in exceptions if not earlier.value.startswith("/.")]
-        if exceptions and (fitting := _describe_seeming_ending(rule)):
+        if exceptions and (fitting := _describe_seeming_ending(rule, rules)):
             message = (
                 f"{rule} refuses only {fitting}, and not everyone else. To refuse all other"
                 " visitors, end the rules with deny cidr 0.0.0.0/0 and deny cidr ::/0"
@@ -105,12 +111,15 @@ def _find_seeming_endings(rules: Rules) -> Iterator[RuleDoubt]:
             yield RuleDoubt((rule,), message)
 
 
-def _describe_seeming_ending(rule: AccessRule) -> str:
+def _describe_seeming_ending(rule: AccessRule, rules: Rules) -> str:
     """Return what a `deny` fits that looks as if it fitted every request; else ""."""
     if rule.action != DENY:
         return ""
     if rule.match in ("ip", "cidr") and rule.value in _UNSPECIFIED_ADDRESSES:
         return "that one address"
+    decides_ipv6 = any(other.value in ("::/0", "ALL") for other in rules)
+    if (rule.match, rule.value) == ("cidr", "0.0.0.0/0") and rule == rules[-1] and not decides_ipv6:
+        return "visitors with IPv4"
     if rule.match != "path" or _OPEN_END.sub("", rule.value).strip("/*"):
         return ""
     return "the home page" if rule.value == "/" else "some paths"

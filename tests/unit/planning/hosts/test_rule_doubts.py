@@ -73,9 +73,28 @@ def test_a_denial_that_looks_like_everyone_else_gets_the_right_ending(exception,
     assert list_doubts(f"{exception}, deny {ending}, {OTHERS_DENIED}") == []
 
 
+@pytest.mark.parametrize("exception", ["allow ip 198.51.100.4", "pass cidr 10.0.0.0/8"])
+def test_an_ending_for_ipv4_alone_is_doubted(exception):
+    [doubt] = list_doubts(f"{exception}, deny cidr 0.0.0.0/0")
+
+    assert says(doubt, "only visitors with IPv4", "deny cidr ::/0")
+
+
+@pytest.mark.parametrize("rule", ["deny path /#/admin", "allow path /app#hook"])
+def test_a_path_with_a_fragment_is_doubted(rule):
+    [doubt] = list_doubts(rule)
+
+    assert says(doubt, rule, "matches no request")
+
+
 @pytest.mark.parametrize(
     "rules",
     [
+        "deny cidr 0.0.0.0/0",
+        "allow cidr ::/0, deny cidr 0.0.0.0/0",
+        "allow cidr 10.0.0.0/8, deny cidr ::/0, deny cidr 0.0.0.0/0",
+        "allow cidr 10.0.0.0/8, deny cidr 0.0.0.0/0, deny country ALL",
+        "allow cidr 10.0.0.0/8, deny country ALL, deny cidr 0.0.0.0/0",
         "deny path /",
         "allow cidr 10.0.0.0/8, deny path /admin/*",
         "allow path /.well-known/*, deny path /.*",
