@@ -109,6 +109,34 @@ def test_a_restored_backup_gives_the_host_to_no_new_role(host, has_other_host):
     assert list_admitted_roles(host) == {"Devs"}
 
 
+def test_a_resource_with_exactly_the_stored_roles_shows_no_rename(host):
+    host.deploy(sso_roles="Devs, Ops")
+    # In another database, Devs has the id that Ops had.
+    host.server.store.role("home", "Third")
+    third = max(host.server.store.roles)
+    for role, name in ((DEVS, "Interns"), (OPS, "Devs"), (third, "Ops")):
+        rename_role(host, name, role)
+    roles = host.server.store.deciding(host.lab.ids[HOST]).roles
+    roles[roles.index(DEVS)] = third
+
+    assert (host.run_job().code, list_admitted_roles(host)) == (0, {"Devs", "Ops"})
+    assert (host.deploy(**ROLE).code, list_admitted_roles(host)) == (0, {"Ops"})
+
+
+@slow
+@pytest.mark.parametrize(
+    ("written", "admitted"), [("Ops", {"Devs"}), ("Devs, Ops", {"Devs", "Ops"})]
+)
+def test_swapped_names_are_followed_unless_the_host_has_both_roles(host, written, admitted):
+    host.deploy(sso_roles=written)
+    rename_role(host, "Devs", OPS)
+    rename_role(host, "Ops", DEVS)
+
+    assert (host.run_job().code, list_admitted_roles(host)) == (0, admitted)
+    host.deploy(**ROLE)
+    assert host.door.roles == {OPS if written == "Ops" else DEVS}
+
+
 @slow
 def test_a_kept_host_gets_no_other_role_after_a_restore(host):
     host.deploy(sso_roles="Devs, Ops")
@@ -234,7 +262,9 @@ def test_the_advice_of_the_changelog_frees_a_host_from_a_role_that_it_got_by_mis
     # An earlier release has stored the reused id as a rename, and Ops exists under another id.
     learn_rename(host)
     host.server.store.role("home", "Ops")
-    assert "names Ops, which Pangolin now calls SRE" in host.ask("diff").out
+    warning = host.ask("diff").out
+    assert "names Ops, which Pangolin now calls SRE" in warning
+    assert "If somebody has renamed it, write that in the annotation" in warning
 
     assert (host.deploy(sso="true").code, list_admitted_roles(host)) == (0, set())
     assert (host.deploy(**ROLE).code, list_admitted_roles(host)) == (0, {"Ops"})

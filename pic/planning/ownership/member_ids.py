@@ -3,7 +3,8 @@
 Planning compares names. So a run first gives each deployed member the name that its id has in the
 organisation now. A user's id is random, and always means that user. But each database numbers its
 roles from 1, so after a reinstall or a restore an id may mean another role. It proves a rename only
-while the host's own resource has that role. Otherwise the stored name decides.
+while the host's own resource has that role, and its roles do not have exactly the stored names.
+Otherwise the stored name decides.
 
 Anyone may have edited the live list of a host, so that list adds nobody. It chooses an account only
 where an earlier release has stored no id for an address that several accounts have.
@@ -84,7 +85,7 @@ class MemberIndex:
             id_of_name = self._ids[part].get(name, "")
             if not id_of_name or stored_id not in ("", id_of_name):
                 stored_access = stored_access or entry.access
-            member_id = self._identify_member(entry.host, part, name, stored_id)
+            member_id = self._identify_member(entry, part, name, stored_id)
             if member_id is None:
                 unproven.append(name)
                 ids[name] = stored_id
@@ -103,7 +104,9 @@ class MemberIndex:
             unproven_roles=(*entry.unproven_roles, *unproven),
         )
 
-    def _identify_member(self, host: str, part: Part, name: str, stored_id: str) -> str | None:
+    def _identify_member(
+        self, entry: HostEntry, part: Part, name: str, stored_id: str
+    ) -> str | None:
         """Return the present id of a member whom a host's entry has; empty if nothing tells it.
 
         The result is None if that depends on a resource whose roles pic has not read.
@@ -113,10 +116,18 @@ class MemberIndex:
             return stored_id or id_of_name
         if stored_id not in self._names[part] or self._published is None:
             return id_of_name
-        role_lists = list(map(self._published.get_role_ids, self._own_resources.get(host, ())))
+        resources = self._own_resources.get(entry.host, ())
+        role_lists = list(map(self._published.get_role_ids, resources))
+        stored_names = set(entry.access.roles or ())
+        if any(self._name_roles(role_ids) == stored_names for role_ids in role_lists if role_ids):
+            return id_of_name
         if any(int(stored_id) in role_ids for role_ids in role_lists if role_ids):
             return stored_id
         return None if None in role_lists else id_of_name
+
+    def _name_roles(self, ids: frozenset[int]) -> set[str]:
+        """Return the present names of some roles, without that of the administrators."""
+        return {role.name for role in self._members.roles if role.id in ids and not role.admin}
 
     def _list_deployed_ids(self, entry: HostEntry, part: Part) -> Iterator[tuple[str, str]]:
         """Yield each stored name with its id, which is empty if nothing tells it."""
@@ -146,7 +157,7 @@ class MemberIndex:
                 yield former
                 continue
             stored_id = former.id or entry.index_member_ids(part).get(former.new, "")
-            member_id = self._identify_member(entry.host, part, former.new, stored_id)
+            member_id = self._identify_member(entry, part, former.new, stored_id)
             if member_id is None:
                 yield former
                 continue

@@ -130,9 +130,13 @@ def _describe_renames(
     change = f"which Pangolin now calls {new}"
     if members and any(len(members.list_namesakes(name, part)) > 1 for name in old):
         change = "which no longer fits only the deployed member"
+    advice = "Write that in the annotation"
+    if part is Part.ROLES:
+        # An earlier release may have taken a role's reused id for a rename.
+        advice = "If somebody has renamed it, write that in the annotation"
     return (
         f"sso-{part} names {_format_names(list(old))}, {change}."
-        f" pic applies the list with {new}. Write that in the annotation"
+        f" pic applies the list with {new}. {advice}"
     )
 
 
