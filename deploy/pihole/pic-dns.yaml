@@ -16,6 +16,7 @@ spec:
         - name: pic
           image: images.example/platform/pic:0.10.0             # your build of pic's image
           # With these arguments, the pod takes over the records that `pic up` has created.
+          # Comment them out again once it has.
           # Give any other setting in the same way, such as --config=maxRemovals=1000.
           # args: [watch, "--listen=:8080", --log-format=json, --config=piholeTakeOver=pic]
           env:

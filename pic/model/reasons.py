@@ -681,7 +681,7 @@ class Reason(StrEnum):
         "Remove that setting in Pi-hole, or remove pihole.io/register from the Ingress. pic keeps "
         "its record.",
     )
-    RECORD_TAKEN_OVER = _declare_normal(
+    RECORD_TAKEN_OVER = _declare_warning(
         "RecordTakenOver",
         "Pi-hole has a record for the host, which this stack did not create. pic replaces that"
         " record with its own, because pic:piholeTakeOver allows it.",
@@ -787,7 +787,8 @@ class Reason(StrEnum):
         " every stranger in that country skip the login, `deny path /admin*` does not refuse"
         " `/admin/users`, and `deny path /` refuses only the home page. `/admin,/metrics` is one"
         " path, and not two. A rule has no effect below another that covers it, and Pangolin's"
-        " versions disagree on a path with `%20` or `..`. Below `>-`, a comment swallows the later"
+        " versions disagree on a path with `%20` or `..`. A path with `#` matches no request, and"
+        " `deny cidr 0.0.0.0/0` alone lets IPv6 through. Below `>-`, a comment swallows the later"
         " rules, roles, users, addresses or DNS names. pic reads the list as it is written.",
         "Write what the message shows, unless you mean the list as it is.",
     )

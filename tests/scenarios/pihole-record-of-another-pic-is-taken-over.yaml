@@ -41,7 +41,7 @@ plan:
     - namespace: shop
       name: web
   notices:
-  - level: Normal
+  - level: Warning
     reason: RecordTakenOver
     object:
       kind: Ingress
@@ -57,7 +57,7 @@ plan:
       name: web
     host: hand.lan
     mentions: [192.0.2.9, 192.0.2.1, 'pic:piholeTakeOver']
-  - level: Normal
+  - level: Warning
     reason: RecordTakenOver
     object:
       kind: Ingress
@@ -65,7 +65,7 @@ plan:
       name: web
     host: same.lan
     mentions: [192.0.2.1]
-  - level: Normal
+  - level: Warning
     reason: RecordTakenOver
     object:
       kind: Ingress

@@ -32,7 +32,7 @@ plan:
     owners:
     - {namespace: shop, name: web}
   notices:
-  - level: Normal
+  - level: Warning
     reason: RecordTakenOver
     object: {kind: Ingress, namespace: shop, name: web}
     host: same.lan
@@ -42,7 +42,7 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: two.lan
     mentions: [192.0.2.9, 192.0.2.1, 'pic:piholeTakeOver']
-  - level: Normal
+  - level: Warning
     reason: RecordTakenOver
     object: {kind: Ingress, namespace: shop, name: web}
     host: web.lan

@@ -56,6 +56,19 @@ def test_a_line_that_was_taken_over_goes_with_its_ingress(lab, address):
     assert (lab.up().code, list_lines(lab)) == (0, [])
 
 
+@pytest.mark.parametrize("count", [2, pytest.param(60, marks=slow)])
+def test_a_deployment_names_each_line_that_it_takes_over_once(lab, count):
+    words = [f"n{number}" for number in range(count)]
+    for word in words:
+        lab.expose(word, "controller", dns=True, enabled="false")
+    lab.pihole.lines = [f"{(IP, OTHER_IP)[at % 2]} {host(word)}" for at, word in enumerate(words)]
+
+    run = lab.up(piholeTakeOver="all")
+
+    assert [word for word in words if f"Pi-hole has {host(word)} with" not in run.err] == []
+    assert (run.code, "RecordTakenOver" in lab.up(piholeTakeOver="all").err) == (0, False)
+
+
 @slow
 @pytest.mark.parametrize(
     ("mode", "lines"),
@@ -110,7 +123,9 @@ def test_two_stacks_with_the_setting_come_to_rest_for_good(lab):
     assert (lab.up().code, deploy_pod(lab).code) == (0, 0)
 
     assert (lab.pihole.writes, find_keeper(lab)) == (writes, POD_ID)
-    assert says(lab.pic("status").out, HOST, "has taken")
+    assert says(lab.pic("status").out, HOST, "has claimed", "delete the line")
+    lab.pihole.lines = [line for line in lab.pihole.lines if f" {HOST}" not in line]
+    assert (lab.up().code, find_keeper(lab)) == (0, "0a0a0a0a")
 
 
 @slow

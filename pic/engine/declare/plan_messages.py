@@ -74,12 +74,12 @@ def _describe_notices(notices: Iterable[Notice]) -> Iterator[Message]:
 
 
 def _list_notices(notices: Iterable[Notice], level_of_rest: Level) -> Iterator[Message]:
-    """Yield notices, warnings first. Namespaces share the log, but each loss is shown."""
+    """Yield notices, warnings first. Namespaces share the log, apart from what stands alone."""
     ordered = sorted(notices, key=lambda notice: (notice.level is not Level.WARNING, notice.order))
     for notice in ordered:
-        if notice.is_loss:
+        if notice.stands_alone:
             yield notice.level, text_report.format_notice_text(notice)
-    ordered = [notice for notice in ordered if not notice.is_loss]
+    ordered = [notice for notice in ordered if not notice.stands_alone]
     most = text_report.SHOWN_NOTICES
     for notice in shares.select_fair_share(ordered, most, lambda notice: notice.about.namespace):
         yield notice.level, text_report.format_notice_text(notice)

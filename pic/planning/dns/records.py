@@ -94,12 +94,15 @@ def _decide_equal_record(
 ) -> tuple[Reason, str]:
     """Decide on the lines of others, one of which has the planned address, and word the effect.
 
-    `was_taken` says whether another stack has taken the record from this one.
+    `was_taken` says whether this stack claimed the record before, and so may have lost it.
     """
     if len(others) > 1:
         return Reason.RECORD_EXISTS, "pic leaves these lines unchanged"
     if was_taken:
-        return Reason.RECORD_EXISTS, "That stack has taken the record from this one, and keeps it"
+        return Reason.RECORD_EXISTS, (
+            "This stack has claimed the record before, so it does not take it back. If the other"
+            " stack no longer runs, delete the line in Pi-hole"
+        )
     if _may_take_over_all(mode, others):
         return Reason.RECORD_TAKEN_OVER, "pic takes the record over"
     effect = "This stack leaves the record unchanged, even when the Ingress is deleted"

@@ -63,13 +63,13 @@ def group_by_cause(notices: Sequence[Notice]) -> list[Group]:
     """Return the groups by reason, split so that the first notice of each speaks for all.
 
     One reason may have many causes. Notices have the same one if they blame the same annotation,
-    and if their messages differ in few words, such as the name of a Service. A loss stands alone.
+    and if their messages differ in few words, such as the name of a Service.
     """
     found = []
     for group in group_by_reason(notices):
         causes: list[tuple[str, set[str], list[Notice]]] = []
         for notice in group.notices:
-            if notice.is_loss:
+            if notice.stands_alone:
                 found.append(Group(group.level, group.reason, (notice,)))
                 continue
             words = _extract_words(notice)
