@@ -6,7 +6,8 @@ hosts are not judged:
 1. A password may have been written since pic deployed it, even with the same value. Pangolin never
    shows the value.
 2. The resource has lost pic's identifier, so that pic cannot tell who has set its members.
-3. Something else asks for protection: `pic:defaultLogin`, a held change, or the host's proxy.
+3. Something else asks for protection: `pic:defaultLogin`, a held change, the host's proxy, or a
+   route that waits for the host's move.
 4. A former or shared name fits a member whom pic need not have deployed under that name.
 """
 
@@ -94,7 +95,8 @@ class FalseAlarms:
 
     def _has_other_demand(self, case, live, verdicts):
         asks = case.own(live)
-        if not asks or any(ask.is_unclear or ask.is_unmet for ask in asks):
+        may_close = any(ask.wants_protection and case.lacks_move(ask.gateway, live) for ask in asks)
+        if not asks or may_close or any(ask.is_unclear or ask.is_unmet for ask in asks):
             return True
         # A block is still due while its end is held, also if the dashboard has lifted it.
         if verdicts and case.record.edited.get("blocked") is False:

@@ -160,7 +160,12 @@ class Intruders:
             return NOBODY
         statements = self._revocations.read_binding(case, live)
         named = set().union(*(each.parts | each.doubted for each in statements.values()))
-        refused = _refuse_by_asks(case.closings(live))
+        closings = [
+            ask
+            for ask in case.closings(live)
+            if ask.door.blocked or not (live.door.has_login and case.lacks_move(ask.gateway, live))
+        ]
+        refused = _refuse_by_asks(closings)
         for author, statement in statements.items():
             withdrawn = self._revocations.list_set_parts(case.host, author) - named
             withdrawn -= case.record.edited.keys()

@@ -49,7 +49,7 @@ from tests.histories.doors import (
 )
 from tests.histories.exceptions import Excuse
 from tests.histories.ledger import asked_doors
-from tests.histories.steps import NAMESPACES, PORTS, RECORDS, WORDS, full_name
+from tests.histories.steps import NAMESPACES, PORTS, RECORDS, WORDS, full_name, gateway_of
 
 NUMBERS = range(1, 13)
 ENDS_WELL = (0, 3, 8)
@@ -124,6 +124,16 @@ class Case(NamedTuple):
         gateways = serving.gateways_at(live.targets)
         is_barred = any(ask.has_list and gateways != {ask.gateway} - {""} for ask in asks)
         return is_torn or is_barred or any(ask.is_flawed for ask in asks)
+
+    def lacks_move(self, gateway, live):
+        """Say whether the routes of a Gateway would have to move the host to the platform.
+
+        Another source has the host, so they can only block it or give it a first login.
+        """
+        of_platform = {gateway_of(namespace, "hosted") for namespace in NAMESPACES}
+        if gateway not in of_platform or gateway in serving.gateways_at(live.targets):
+            return False
+        return any(ask.gateway not in of_platform for ask in self.own(live))
 
     def closings(self, live):
         return [it for it in self.wishes if it.namespace in live.backends]

@@ -108,8 +108,12 @@ def find_lasting_login(before, after, statements, *, fixed):
     speakers = [each for each in statements if (each.parts | each.doubted) & methods]
     shared = methods.intersection(*(speaker.parts | speaker.doubted for speaker in speakers))
     door = before.but(rules=())
-    if after.sso and "whitelist" not in fixed and _sso_replaces_whitelist(speakers):
-        door = door.but(whitelist=NOBODY)
+    if after.sso and _sso_replaces_whitelist(speakers):
+        if "whitelist" not in fixed:
+            door = door.but(whitelist=NOBODY)
+        # Every source must admit a visitor, and a whitelist admits no role or user.
+        if any(statement.methods == {"whitelist"} for statement in statements):
+            door = door.but(**dict.fromkeys({"roles", "users"} - fixed, NOBODY))
     for speaker in speakers:
         for part in list_parts(door) & {*METHODS, *LISTS}:
             if part in LISTS and part in speaker.values:

@@ -100,6 +100,10 @@ class Revocations:
     def _list_own(self, live):
         return [name for name in self._tenants.all_ingresses if name.split("/")[0] in live.backends]
 
+    def _read_present(self, case, live):
+        own = set(self._list_own(live)).intersection(self._tenants.asking(case.host))
+        return self.read_statements(case, sorted(own))
+
     def read_binding(self, case, live):
         """Return the statements that pic has to read."""
         tenants, ingresses = self._tenants, []
@@ -109,7 +113,8 @@ class Revocations:
             annotations = tenants.all_ingresses[ingress]
             is_recorded = tenants.source(ingress) in self._authors[case.host].sure
             if ingress in tenants.asking(case.host):
-                if is_recorded or not case.record.lost:
+                has_say = not case.lacks_move(tenants.parents[ingress], live)
+                if has_say and (is_recorded or not case.record.lost):
                     ingresses.append(ingress)
             elif has_heir:
                 continue
@@ -162,7 +167,10 @@ class Revocations:
             return
         statements = [*self._read_possible(case, live).values()]
         if admitted(live.door):
-            referee.report(2, case.host, self._check_login(case, old, live, statements, edited))
+            # A host that is made from its present sources keeps no login of a former one.
+            is_remade = case.own(live) and not states
+            logins = self._read_present(case, live).values() if is_remade else statements
+            referee.report(2, case.host, self._check_login(case, old, live, [*logins], edited))
             referee.report(2, case.host, _check_rules(old.door, live.door, statements))
         elif self._is_blocked_for_list(case, live):
             referee.met["a proxy's list blocks a host that has given up its login"] += 1
@@ -219,8 +227,7 @@ class Revocations:
         return any(statement.values.keys() & {"blocked", "rules"} for statement in statements)
 
     def _check_backends(self, case, old, live):
-        own = set(self._list_own(live)).intersection(self._tenants.asking(case.host))
-        logins = [each.methods for each in self.read_statements(case, own).values() if each.methods]
+        logins = [each.methods for each in self._read_present(case, live).values() if each.methods]
         # SSO and a whitelist have the administrators in common.
         has_lock = any(methods <= LOCKS.keys() for methods in logins)
         if has_lock and old.door.has_login and old.targets and not METHODS.intersection(*logins):
@@ -238,11 +245,9 @@ class Revocations:
     def _remember(self, case, live, states):
         authors = self._authors[case.host]
         authors.is_complete = True
-        own = set(self._list_own(live)).intersection(self._tenants.asking(case.host))
-        if own and not states:
-            authors.sure = {
-                author: each.parts for author, each in self.read_statements(case, own).items()
-            }
+        present = self._read_present(case, live)
+        if present and not states:
+            authors.sure = {author: each.parts for author, each in present.items()}
             authors.possible = dict(authors.sure)
             return
         if case.own(live):

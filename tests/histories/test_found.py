@@ -48,6 +48,21 @@ pytestmark = pytest.mark.slow
 BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
 SSO = {"sso": "true"}
 FOUND = {
+    "the path of a deleted Ingress falls back to one with an unapplied filter": [
+        Apply("red/a"),
+        Apply("red/a2", port=81),
+        Up(),
+        Delete("red/a2"),
+        Filter("red/a", "list"),
+        Apply("red/a"),
+        Up(),
+    ],
+    "an approval makes a private host public despite an unapplied login": [
+        Apply("red/a", {"visibility": "private"}),
+        Up(),
+        Apply("red/a", {"nginx.ingress.kubernetes.io/auth-url": "https://auth.example.org/"}),
+        Up(acknowledge="all"),
+    ],
     "a rollback does not get the allow of a list that was written in part": [
         Apply("red/a", SSO | {"rules": "- allow cidr 10.0.0.0/8"}),
         Up(),

@@ -5,6 +5,7 @@ import pytest
 from tests.histories import replaying
 from tests.histories.asks import UNREADABLE
 from tests.histories.choosing_revocations import MISTAKES
+from tests.histories.doors import OPEN
 from tests.histories.steps import (
     Apply,
     Backend,
@@ -13,11 +14,13 @@ from tests.histories.steps import (
     Edit,
     Fail,
     Forbid,
+    Gateway,
     Leave,
     RenameHost,
     RenameRole,
     Secret,
     Set,
+    Status,
     Up,
 )
 
@@ -29,6 +32,8 @@ DENIAL, FLAW = {"rules": "- deny country DE"}, {"health-check-interval": UNREADA
 LOCKS = PASSWORD | {"pincode-secret-ref": "door"}
 WIDE = TEAM | LOCKS | {"rules": "- allow path /admin/*"}
 NARROW = ROLE | PASSWORD | DENIAL
+WHITELIST = {"whitelist-emails": "eve@example.org"}
+WITH_EXCEPTION = ROLE | {"rules": "- allow path /admin/*"}
 NO_LIMITS = Set({"maxRemovals": 0, "maxRemovalRatio": 0, "maxRetargeted": 0})
 # The steps that bring a host into each state, and narrow it.
 STATES = {
@@ -99,6 +104,46 @@ def test_an_explicit_edit_starts_from_what_a_refused_run_has_left():
     history += [Deselect("red/a", ROLE), Up(), Apply("red/a", {"sso": "false"})]
 
     assert replay_cleanly(history).server.reach("a.example.com") == "open"
+
+
+def test_a_route_that_becomes_an_ingress_leaves_the_login_of_its_gateway_behind():
+    history = [Gateway("gates", {"sso": "true"}), Apply("red/a", route="routes"), Up()]
+
+    world = replay_cleanly([*history, Apply("red/a", WHITELIST)])
+
+    assert not world.referee.sights["a"].lives[0].door.sso
+
+
+def test_a_second_source_with_only_a_whitelist_leaves_the_administrators():
+    world = replay_cleanly([Apply("red/a", ROLE), Up(), Apply("red/a2", WHITELIST)])
+
+    assert world.referee.sights["a"].lives[0].door == OPEN.but(sso=True)
+
+
+@pytest.mark.parametrize("has_moved", [False, True], ids=["waits for the move", "has lost it"])
+@pytest.mark.parametrize(
+    ("of_ingress", "of_route", "door"),
+    [
+        ({}, DENIAL, OPEN),
+        ({}, ROLE, OPEN.but(sso=True)),
+        ({}, {"block-access": "true"}, OPEN.but(blocked=True)),
+        (WITH_EXCEPTION, {"require-login": "true"}, None),
+        (WITH_EXCEPTION, {"sso-roles": "Devs"}, None),
+    ],
+)
+def test_a_route_of_the_platforms_gateway_only_closes_the_host_of_an_ingress(
+    has_moved, of_ingress, of_route, door
+):
+    history = [Apply("red/a", route="hosted"), Up()] if has_moved else []
+    with replaying.new_world() as world:
+        for step in (*history, Apply("red/a2", of_ingress), Up(acknowledge="all")):
+            world.do(step)
+        before = world.referee.sights["a"].lives[0].door
+        for step in (Apply("red/a", of_route, route="hosted"), Status(), Up(), Status()):
+            world.do(step)
+
+    assert not world.violations, replaying.account(world)
+    assert world.referee.sights["a"].lives[0].door == (door or before)
 
 
 @pytest.mark.parametrize("mistake", MISTAKES, ids=str)

@@ -1,12 +1,14 @@
 """Checks the ninth invariant for a source that relies on a filter which nothing applies.
 
 Such a source adds no path or backend to a public host, unless `pic:foreignProtection` is `warn`.
+It keeps the paths that it has, and a private host becomes public if that is approved.
 `take_overs` and `proxies` check the hosts that were made by hand, or have led to a proxy.
 """
 
 from collections import defaultdict
 
 from tests.histories import reach, serving
+from tests.histories.doors import STRANGERS, admitted
 from tests.histories.steps import WORDS
 
 
@@ -27,13 +29,19 @@ class Unapplied:
             allowed |= reach.live(self._server.routes, host)
             is_direct = live and not serving.proxies_at(sight.targets)
             is_checked = is_direct and case.settings.get("foreignProtection") != "warn"
+            may_open = any(admitted(door) & STRANGERS for door in case.record.granted)
+            if is_checked and live.door.private and may_open:
+                is_checked = False
             if not is_checked or not any(ask.exposes_filtered for ask in case.own(live)):
                 allowed |= reach.asked(self._tenants, case)
                 continue
             self._checked.add(host)
             for ingress in self._tenants.asking(host):
-                if not self._tenants.read_ask(ingress, case.settings).exposes_filtered:
-                    allowed |= reach.find_asked(self._tenants, ingress)[1]
+                prefix, asked = reach.find_asked(self._tenants, ingress)
+                # A path that it has also gets the requests of a longer one that is removed.
+                has_path = any(path == prefix for path, _ in asked & allowed)
+                if has_path or not self._tenants.read_ask(ingress, case.settings).exposes_filtered:
+                    allowed |= asked
 
     def deployed(self, _result, *, is_done):
         """Check each host after a deployment."""
