@@ -226,6 +226,16 @@ def test_an_expired_tombstone_is_pruned_only_with_the_next_write_of_its_bucket()
     assert after(remembering(stored), [resource(entry(neighbour))]).hosts.keys() == {neighbour}
 
 
+@pytest.mark.parametrize(("gone", "is_kept"), [(LONG_AGO, False), (RECENTLY, True)])
+def test_the_tombstone_of_a_dns_record_expires_too(gone, is_kept):
+    removed = RecordEntry(f"{A}/A", "192.0.2.1", "shop", gone=gone, gone_by=GoneBy.PIC)
+    stored = replace(register([entry(A)]), records={f"{A}/A": removed})
+
+    written = after(remembering(stored), [resource(entry(A, sso=True))])
+
+    assert (f"{A}/A" in written.records) == is_kept
+
+
 def test_a_tombstone_is_kept_as_long_as_the_window_or_the_reservation_lasts() -> None:
     neighbour = same_bucket(A)
     stored = register([entry(A, gone=RECENTLY, gone_by=GoneBy.PIC)])
