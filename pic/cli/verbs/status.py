@@ -67,7 +67,8 @@ def add(verbs: common.Verbs) -> None:
         choices=tuple(map(str, AccessLevel)),
         default="",
         metavar="ACCESS",
-        help=f"show only the live hosts with this access: {', '.join(AccessLevel)}",
+        help=f"show only the live hosts with this access: {', '.join(AccessLevel)}. public includes"
+        " rules-only, and login includes login-or-rule",
     )
     common.add_wait(verb, "wait at most this long until all hosts are ready (default: 0)")
     common.add_probe(verb)

@@ -133,7 +133,8 @@ def destroy(
     unread.check_given_up(settings, context.unread_targets, given_up)
     unread.check_targets_read(context.unread_targets, given_up)
     removal = plan_full_removal(context)
-    guard.check_run(removal, settings, partial(unread.format_destroy_command, given_up))
+    approval = partial(unread.format_destroy_command, given_up)
+    guard.check_run(removal, settings, approval, is_destroy=True)
     with engine.hold_local_lock():
         if engine.read_outputs() is None:
             engine.create()

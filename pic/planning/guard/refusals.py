@@ -41,6 +41,7 @@ def check_run(
     approval: Callable[[str], str] = wording.advise_approval,
     *,
     closed: Sequence[str] = (),
+    is_destroy: bool = False,
 ) -> None:
     """Raise an error if the guard refuses a run.
 
@@ -49,6 +50,7 @@ def check_run(
         settings: Has the limits and the digests that the run was given.
         approval: Returns the command that approves a digest.
         closed: The hosts that the run has narrowed in spite of the refusal.
+        is_destroy: Whether the user has asked for the removal, so that it needs no cause.
 
     Raises:
         RefusedError: The guard refuses. The message has every reason, its numbers and the next
@@ -59,6 +61,8 @@ def check_run(
         return
     reasons = [refusal.message for refusal in refusals]
     if all(refusal.acknowledgeable for refusal in refusals):
+        if not is_destroy:
+            reasons.append(f"Run {wording.format_stack_command('diff')} for the cause.")
         text = _format_approvable_refusals(reasons, settings, approval(changes.digest), closed)
         raise RefusedError(text, digest=changes.digest, remedy=Approve(changes.digest))
     raise RefusedError("\n".join([*reasons, "Nothing was changed."]))

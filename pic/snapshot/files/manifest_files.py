@@ -241,6 +241,10 @@ def _list_sources(path: str, reading: _Reading) -> Iterator[_Source]:
     """Yield the manifest files in a folder and its subfolders, or the file itself."""
     if not path:
         raise ManifestError("''", "the path is empty")
+    # A shell gives such a path for <(COMMAND).
+    if path.startswith(("/dev/fd/", "/proc/self/fd/", "/dev/stdin")):
+        problem = "is no file or folder. To read a command's output, pipe it into --manifests -"
+        raise ManifestError(path, problem)
     root = _resolve_links(path)
     if not Path(root).is_dir():
         reading.files.record_kustomization(str(Path(path).parent), [Path(path).name])

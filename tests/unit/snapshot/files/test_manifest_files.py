@@ -63,6 +63,11 @@ def test_a_file_that_is_named_has_any_name_and_a_dash_is_standard_input(tmp_path
     ]
 
 
+@pytest.mark.parametrize("path", ["/dev/fd/63", "/proc/self/fd/11", "/dev/stdin"])
+def test_the_path_of_a_pipe_points_to_standard_input(path):
+    assert says(refusal(path), path, "--manifests -")
+
+
 def test_a_link_inside_its_folder_is_followed_and_its_file_read_once(tmp_path: Path) -> None:
     files(tmp_path, "tree/a.yaml", "tree/sub/b.txt")
     (tmp_path / "tree" / "link.yaml").symlink_to("a.yaml")
