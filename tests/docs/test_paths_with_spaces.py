@@ -10,18 +10,26 @@ import pytest
 from dev.harness.workspace import ROOT
 
 
-@pytest.mark.parametrize("page", ["README.md", "docs/install.md", "docs/tutorial.md"])
-def test_pip_gets_the_path_of_the_constraints_as_one_argument(page: str, tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("page", "file"),
+    [
+        ("README.md", "dev/constraints.txt"),
+        ("docs/install.md", "dev/constraints.txt"),
+        ("docs/install.md", "constraints.txt"),
+        ("docs/tutorial.md", "dev/constraints.txt"),
+    ],
+)
+def test_pip_gets_the_path_of_the_constraints_as_one_argument(page, file, tmp_path):
     checkout = tmp_path / "my projects"
     checkout.mkdir()
-    (typed,) = re.findall(r"--pip-args (.*)", (ROOT / page).read_text(encoding="utf-8"))
+    (typed,) = re.findall(rf"--pip-args[ =](.*PWD/{file}.*)", (ROOT / page).read_text("utf-8"))
 
     expanded = subprocess.check_output(
         ["/bin/sh", "-c", f"printf %s {typed}"], cwd=checkout, text=True
     )
 
     # pipx splits the value once more, as a shell would.
-    assert shlex.split(expanded) == ["--constraint", f"{checkout}/dev/constraints.txt"]
+    assert shlex.split(expanded) == ["--constraint", f"{checkout}/{file}"]
 
 
 @pytest.mark.parametrize("names", [["my manifests"], ["shop", "wiki"]])

@@ -83,3 +83,9 @@ def test_the_limit_on_removals_is_the_default() -> None:
     }
 
     assert parse(named, {})[0] == defaults
+
+
+def test_the_example_and_the_first_commands_are_within_sixty_lines():
+    beginning = "\n".join(README.splitlines()[:60])
+
+    assert re.search(r"(?s)kind: Ingress.*\$ pic diff.*make demo.*make test.*make try", beginning)
