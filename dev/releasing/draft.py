@@ -24,6 +24,10 @@ export PATH=~/.local/bin:$PATH
 pic --version
 ```
 
+To deploy, you also need [the Pulumi CLI]({files}/docs/install.md#the-pulumi-cli). To try pic \
+without a cluster or Pangolin, clone the repository, and take the \
+[tutorial]({files}/docs/tutorial.md).
+
 ## Or run pic in your cluster
 
 Put [your API key]({files}/docs/pangolin-api.md) into the variable `PANGOLIN_API_KEY`. Write your \

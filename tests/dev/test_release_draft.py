@@ -45,7 +45,7 @@ def test_the_chart_gets_the_secret_and_the_values_that_the_manual_gives_it():
 
 
 def test_the_links_lead_to_files_of_the_tag():
-    paths = re.findall(r"\(https://git\.example/Acme/pic/blob/v1\.2\.3-rc\.1/(\S+)\)", TEXT)
+    paths = re.findall(r"\(https://git\.example/Acme/pic/blob/v1\.2\.3-rc\.1/([^\s#)]+)", TEXT)
 
     assert paths[-2:] == ["README.md", "CHANGELOG.md"]
     assert [path for path in paths if not (ROOT / path).is_file()] == []

@@ -243,7 +243,7 @@ def _list_sources(path: str, reading: _Reading) -> Iterator[_Source]:
         raise ManifestError("''", "the path is empty")
     # A shell gives such a path for <(COMMAND).
     if path.startswith(("/dev/fd/", "/proc/self/fd/", "/dev/stdin")):
-        problem = "is no file or folder. To read a command's output, pipe it into --manifests -"
+        problem = "is not a file. To read a command's output, pipe it into --manifests -"
         raise ManifestError(path, problem)
     root = _resolve_links(path)
     if not Path(root).is_dir():
