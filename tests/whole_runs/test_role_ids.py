@@ -138,6 +138,27 @@ def test_swapped_names_are_followed_unless_the_host_has_both_roles(host, written
 
 
 @slow
+def test_a_role_that_takes_the_old_name_of_another_on_the_host_is_followed(host):
+    host.deploy(sso_roles="Devs, Ops")
+    rename_role(host, "SRE", OPS)
+    rename_role(host, "Ops", DEVS)
+
+    assert (host.run_job().code, list_admitted_roles(host)) == (0, {"Ops", "SRE"})
+
+
+@slow
+def test_a_successor_that_the_dashboard_adds_beside_the_renamed_role_inherits_nothing(host):
+    host.deploy(**ROLE)
+    rename_role(host, "SRE")
+    rename_role(host, "Ops", DEVS)
+    host.server.store.deciding(host.lab.ids[HOST]).roles.append(DEVS)
+
+    host.run_job()
+
+    assert list_admitted_roles(host) == {"SRE"}
+
+
+@slow
 def test_a_kept_host_gets_no_other_role_after_a_restore(host):
     host.deploy(sso_roles="Devs, Ops")
     restore_backup(host)
