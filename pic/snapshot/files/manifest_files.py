@@ -241,9 +241,9 @@ def _list_sources(path: str, reading: _Reading) -> Iterator[_Source]:
     """Yield the manifest files in a folder and its subfolders, or the file itself."""
     if not path:
         raise ManifestError("''", "the path is empty")
-    # A shell gives such a path for <(COMMAND).
-    if path.startswith(("/dev/fd/", "/proc/self/fd/", "/dev/stdin")):
-        problem = "is not a file. To read a command's output, pipe it into --manifests -"
+    # A shell gives a pipe for <(COMMAND). Its link would be refused without a useful remedy.
+    if Path(path).is_fifo():
+        problem = "is a pipe, and not a file. To read manifests from a pipe, use --manifests -"
         raise ManifestError(path, problem)
     root = _resolve_links(path)
     if not Path(root).is_dir():

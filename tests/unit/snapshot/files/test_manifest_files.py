@@ -63,9 +63,12 @@ def test_a_file_that_is_named_has_any_name_and_a_dash_is_standard_input(tmp_path
     ]
 
 
-@pytest.mark.parametrize("path", ["/dev/fd/63", "/proc/self/fd/11", "/dev/stdin"])
-def test_the_path_of_a_pipe_points_to_standard_input(path):
-    assert says(refusal(path), path, "--manifests -")
+def test_the_path_of_a_pipe_points_to_standard_input():
+    reading, writing = os.pipe()
+    with os.fdopen(reading), os.fdopen(writing, "w"):
+        path = f"/dev/fd/{reading}"
+
+        assert says(refusal(path), path, "--manifests -", varying={r"/dev/fd/\d+": "<pipe>"})
 
 
 def test_a_link_inside_its_folder_is_followed_and_its_file_read_once(tmp_path: Path) -> None:
