@@ -146,6 +146,17 @@ def test_a_route_of_the_platforms_gateway_only_closes_the_host_of_an_ingress(
     assert world.referee.sights["a"].lives[0].door == (door or before)
 
 
+@pytest.mark.parametrize("of_route", [{"block-access": "true"}, {"sso": "true"}], ids=str)
+def test_the_referee_notices_if_such_a_route_does_not_close_the_host(of_route):
+    with replaying.new_world() as world:
+        for step in (Apply("red/a2"), Up(), Apply("red/a", route="hosted")):
+            world.do(step)
+        world.tenants.apply(Apply("red/a", of_route, route="hosted"))
+        world.do(Up())
+
+    assert 2 in {violation.invariant for violation in world.violations}
+
+
 @pytest.mark.parametrize("mistake", MISTAKES, ids=str)
 def test_the_block_for_a_mistake_ends_with_it(mistake):
     world = replay_cleanly([Apply("red/a"), Up(), Apply("red/a", mistake), Up(), Apply("red/a")])

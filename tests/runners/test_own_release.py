@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 
 import pytest
@@ -28,7 +29,7 @@ IMPORT_RECORDER = """import os, sys
 def note_import(event, arguments):
     if event == "exec" and getattr(arguments[0], "co_filename", "").endswith("/pic/__init__.py"):
         with open(os.environ["IMPORTS"], "a") as file:
-            print(arguments[0].co_filename, *sys.orig_argv, file=file)
+            print(arguments[0].co_filename, *sys.orig_argv, sep="|", file=file)
 sys.addaudithook(note_import)
 """
 
@@ -143,6 +144,8 @@ def test_the_wheel_of_a_candidate_creates_updates_and_deletes_a_host_and_a_recor
         assert deploy(pulumi, "up", "--yes", "--skip-preview") == ("nothing", [])
 
     noted = imports.read_text()
-    assert {line.split()[0] for line in noted.splitlines()} == {str(packages / "pic/__init__.py")}
+    assert set(re.findall(r"(?m)^(.*?/pic/__init__.py)\|", noted)) == {
+        f"{packages}/pic/__init__.py"
+    }
     for process in ("pulumi-language-python-exec", "pic.pangolin_api.plugin", "pic.pihole.plugin"):
         assert process in noted

@@ -2,6 +2,8 @@
 
 import pytest
 
+from tests.histories.luck import Luck
+from tests.histories.steps import Kill
 from tests.support.narrowing import NOBODY_ELSE, OFFICE, VPN, new_host
 from tests.support.wording import says
 
@@ -87,6 +89,24 @@ def test_a_rule_that_loses_its_star_or_its_twin_for_ipv6_is_held_beside_a_login(
 
 
 @slow
+@pytest.mark.parametrize("trouble", ["kill", "lost state", "lost register"])
+def test_a_folder_that_loses_its_star_stays_shut_after_trouble(host, trouble):
+    host.deploy(sso_roles="Devs, Ops", rules=NO_ADMIN)
+    host.apply(sso_roles="Ops", rules="deny path /admin/")
+    if trouble == "kill":
+        host.server.luck = Luck(Kill(0, of="write"))
+        assert host.run_job().code is None
+        host.server.luck = Luck()
+    elif trouble == "lost state":
+        host.lab.site.lose_state("prod")
+    else:
+        host.lab.site.lose_register("prod", host.lab.settings["registerNamespace"])
+
+    for _ in range(2):
+        assert host.run_job().report["held"]
+        assert (host.admitted, host.admits("ops/admin/x")) == ({"ops"}, False)
+
+
 def test_a_folder_that_another_rule_covers_needs_no_star(host):
     old, new = "deny path /admin/x/*, deny path /y", "deny path /admin/x, deny path /admin/*"
 
@@ -124,7 +144,7 @@ def test_the_digest_approves_a_doubted_edit(host):
         ),
         pytest.param(f"- deny path /x\n{NO_ADMIN}", f"- deny path /x\n# {NO_ADMIN}", marks=slow),
         pytest.param(NO_ADMIN, "- deny path /x  # was: deny path /admin/*\n", marks=slow),
-        pytest.param(f"- deny path /admin/\n{NO_ADMIN}", "deny path /admin/", marks=slow),
+        (f"- deny path /admin/\n{NO_ADMIN}", "deny path /admin/"),
     ],
     ids=["older doubt", "moved", "older comment", "line commented out", "note", "older slash"],
 )

@@ -197,12 +197,15 @@ def test_such_an_invitation_passes_for_each_kind_of_source(host, way):
     assert (run_edit(host, ROLE, ROLE | INVITED).code, host.admitted) == (0, {"ops"})
 
 
-@slow
 @pytest.mark.parametrize("old", [ROLE | BOB_ONLY, ROLE | PASSWORD, {}], ids=str)
 def test_only_unknown_users_beside_a_role_fail_the_job_if_someone_loses_access(host, old):
     run = run_edit(host, old, ROLE | {"sso_users": "bob@exmaple.com"})
 
     assert (run.code, host.admitted) == (6, {"ops"})
+
+
+def test_a_first_list_without_any_known_name_fails_the_job_although_nobody_loses_access(host):
+    assert run_edit(host, {"sso": "true"}, {"sso_roles": "Opps"}).code == 6
 
 
 def test_the_former_name_of_a_role_is_no_unknown_name(host):

@@ -5,7 +5,10 @@ from itertools import count
 import pytest
 
 from dev.harness.faults import Fault
+from pic.engine.declare import plan_messages
+from pic.model.notices import Level, Notice, Reason, Ref
 from pic.model.register import choose_bucket
+from pic.report.layout import groups
 from tests.histories import watching
 from tests.support.rebuilding import IP, NEW_CLUSTER, host, new_lab
 from tests.support.wording import says
@@ -56,9 +59,17 @@ def test_a_line_that_was_taken_over_goes_with_its_ingress(lab, address):
     assert (lab.up().code, list_lines(lab)) == (0, [])
 
 
-@pytest.mark.parametrize("count", [2, pytest.param(60, marks=slow)])
-def test_a_deployment_names_each_line_that_it_takes_over_once(lab, count):
-    words = [f"n{number}" for number in range(count)]
+def test_the_log_of_pulumi_up_names_each_line_that_it_takes_over():
+    about = Ref("Ingress", "red", "nas")
+    notices = [Notice(Reason.RECORD_TAKEN_OVER, about, "taken", f"n{at}.lan") for at in range(60)]
+
+    logged = plan_messages._list_notices(notices, Level.WARNING)  # noqa: SLF001 - needs no plan
+
+    assert [level for level, line in logged if "taken" in line] == [Level.WARNING] * 60
+
+
+def test_a_deployment_names_each_line_that_it_takes_over_once(lab):
+    words = [f"n{number}" for number in range(groups.FEW + 2)]
     for word in words:
         lab.expose(word, "controller", dns=True, enabled="false")
     lab.pihole.lines = [f"{(IP, OTHER_IP)[at % 2]} {host(word)}" for at, word in enumerate(words)]

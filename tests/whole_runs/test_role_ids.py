@@ -146,7 +146,6 @@ def test_a_role_that_takes_the_old_name_of_another_on_the_host_is_followed(host)
     assert (host.run_job().code, list_admitted_roles(host)) == (0, {"Ops", "SRE"})
 
 
-@slow
 def test_a_successor_that_the_dashboard_adds_beside_the_renamed_role_inherits_nothing(host):
     host.deploy(**ROLE)
     rename_role(host, "SRE")
