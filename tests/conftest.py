@@ -137,9 +137,14 @@ def needs_installed_pic() -> None:
 
 
 @pytest.fixture(scope="session")
-def macos(tmp_path_factory: pytest.TempPathFactory) -> System:
-    with skip_without([PS]):  # without /proc, pic lists processes with that program
-        Path(PS).stat()
+def needs_ps() -> None:
+    if not Path(PS).exists():
+        end_without(PS, "apt-get install procps")
+
+
+# Without /proc, pic lists processes with ps.
+@pytest.fixture(scope="session")
+def macos(needs_ps: None, tmp_path_factory: pytest.TempPathFactory) -> System:  # noqa: ARG001 - a fixture cannot have the marker usefixtures
     return simulate("darwin", tmp_path_factory.mktemp("system"))
 
 

@@ -3,6 +3,7 @@
 import asyncio
 import contextvars
 import logging
+import threading
 from dataclasses import dataclass, field
 
 import grpc
@@ -69,6 +70,8 @@ class _Monitor(mocks.MockMonitor):
     def __init__(self, outcome, mocked):
         super().__init__(mocks=None)
         self.outcome, self.mocked = outcome, mocked
+        # The SDK calls from several threads, and an older list must not replace a newer one.
+        self.write_lock = threading.Lock()
 
     def RegisterResource(self, request):  # noqa: N802 - the name in the protocol
         parent = "" if "::pulumi:pulumi:Stack::" in request.parent else request.parent
@@ -95,7 +98,8 @@ class _Monitor(mocks.MockMonitor):
                 **{key: fields[key] for key in kept if key in fields},
             }
         if request.type == INGRESS and metadata and not self.mocked.is_preview:
-            self.mocked.write(self.outcome.entries.values(), INGRESS)
+            with self.write_lock:
+                self.mocked.write(self.outcome.entries.values(), INGRESS)
         return proto.RegisterResourceResponse(urn=urn, id=identifier or "id", object=request.object)
 
     def Invoke(self, request):  # noqa: N802 - the name in the protocol

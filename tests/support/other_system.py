@@ -48,6 +48,8 @@ def pretend() -> None:
     # These have chosen epoll and O_TMPFILE.
     importlib.reload(selectors)
     importlib.reload(tempfile)
+    # With Python 3.13 and glibc 2.34, subprocess has chosen a flag that was removed above.
+    vars(subprocess).update(_HAVE_POSIX_SPAWN_CLOSEFROM=False)
     for name in facts["missing"]:
         sys.modules[name] = None  # type: ignore[assignment]
     vars(sys).update(platform=facts["platform"], executable=facts["python"])

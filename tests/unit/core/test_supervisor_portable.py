@@ -111,6 +111,7 @@ def test_a_family_has_descendants_and_their_sessions_and_keeps_orphans() -> None
 
 
 @pytest.mark.linux
+@pytest.mark.usefixtures("needs_ps")
 def test_the_table_has_the_parent_and_the_session_of_a_process_and_no_zombie() -> None:
     with subprocess.Popen(["sleep", "60"], start_new_session=True) as child:
         row = read_process_table()[child.pid]
