@@ -369,10 +369,12 @@ def _check_deployable(
             "\n".join([*lines, format_sentence(readiness.describe_how_to_approve())]), 0
         )
     if is_new:
-        lines.append(
+        lines += [
             f"To give this new stack another name, delete {file.display_path}, and repeat this"
-            " command with --stack NAME"
-        )
+            " command with --stack NAME",
+            "The new stack would not manage the hosts of another stack. To manage those, run pic in"
+            " the folder of their project instead.",
+        ]
     return BindResult("\n".join(lines), ClusterError.exit_code)
 
 

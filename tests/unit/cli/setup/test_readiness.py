@@ -60,7 +60,7 @@ def test_a_second_folder_with_the_same_stack_name_is_not_ready_until_it_has_the_
     code, said, (refusal,) = examine()
 
     assert code == 5
-    assert says(said, "not ready", STACK_ID, "--stack NAME")
+    assert says(said, "not ready", STACK_ID, "--stack NAME", "would not manage")
     assert says(refusal, STACK_ID)
 
     code, said, refusals = examine(*SAME_STACK)
