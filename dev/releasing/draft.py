@@ -19,7 +19,7 @@ You need Python 3.11 or newer, and pipx. Download `{wheel}` and `{constraints}` 
 below, and run this in their folder:
 
 ```sh
-pipx install --force ./{wheel} --pip-args "--constraint '$PWD/{constraints}'"
+pipx install --force ./{wheel} --pip-args "--constraint '$PWD'/{constraints}"
 export PATH=~/.local/bin:$PATH
 pic --version
 ```

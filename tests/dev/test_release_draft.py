@@ -30,7 +30,7 @@ def test_the_commands_name_the_downloaded_files_and_the_published_chart(version,
     assert find_command(text, "pipx install")[3:] == [
         f"./pangolin_ingress_controller-{of_wheel}-py3-none-any.whl",
         "--pip-args",
-        "--constraint '$PWD/constraints.txt'",
+        "--constraint '$PWD'/constraints.txt",
     ]
     chart = ["oci://images.example/acme/charts/pic", "--version", version]
     assert find_command(text, "helm install")[3:6] == chart

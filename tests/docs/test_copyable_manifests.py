@@ -1,13 +1,16 @@
 """Checks the manifests that the manual offers to copy whole."""
 
+import re
 from typing import Any
 
+import pytest
 import yaml
 
 from dev.harness.workspace import ROOT
 from dev.manual.watch_permissions import watch_permissions
 from pic.cli.setup import variables
 from pic.core import credentials
+from pic.core.version import RELEASE
 from pic.settings.parse import parse
 from pic.settings.permissions import list_read_permissions
 from pic.targets.registry import list_write_permissions
@@ -40,6 +43,19 @@ def test_the_helm_release_renders_the_chart_of_its_source() -> None:
     assert objects[chart["sourceRef"]["kind"]]["metadata"]["name"] == chart["sourceRef"]["name"]
     (container,) = pod_of(rendered["Deployment/pic/pic-watch"])["containers"]
     assert container["image"].startswith(release["values"]["image"]["repository"])
+
+
+@needs_helm
+@pytest.mark.parametrize(("image", "tag"), [({}, RELEASE), ({"tag": "1.2.3-rc.1"}, "1.2.3-rc.1")])
+def test_the_helm_release_of_a_tag_runs_the_image_that_the_tag_publishes(image, tag):
+    page = (ROOT / "docs/deploying.md").read_text(encoding="utf-8")
+    (repository,) = re.findall(r"For the repository `acme/pic`, the image is `(\S+)`", page)
+    values = by_kind("deploying", "pic.yaml")["HelmRelease"]["spec"]["values"]
+
+    rendered = render({**values, "image": {"repository": repository, **image}})
+
+    (container,) = pod_of(rendered["Deployment/pic/pic-watch"])["containers"]
+    assert container["image"] == f"ghcr.io/acme/pic:{tag}"
 
 
 @needs_helm

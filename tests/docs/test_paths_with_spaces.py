@@ -22,14 +22,15 @@ from dev.harness.workspace import ROOT
 def test_pip_gets_the_path_of_the_constraints_as_one_argument(page, file, tmp_path):
     checkout = tmp_path / "my projects"
     checkout.mkdir()
-    (typed,) = re.findall(rf"--pip-args[ =](.*PWD/{file}.*)", (ROOT / page).read_text("utf-8"))
+    (typed,) = re.findall(rf"--pip-args[ =](.*PWD'/{file}.*)", (ROOT / page).read_text("utf-8"))
 
     expanded = subprocess.check_output(
         ["/bin/sh", "-c", f"printf %s {typed}"], cwd=checkout, text=True
     )
 
-    # pipx splits the value once more, as a shell would.
-    assert shlex.split(expanded) == ["--constraint", f"{checkout}/{file}"]
+    # pipx splits the value once more. From 1.7.0 to 1.17.2, it first drops a quote at either end.
+    for value in (expanded, expanded.strip("'")):
+        assert shlex.split(value) == ["--constraint", f"{checkout}/{file}"]
 
 
 @pytest.mark.parametrize("names", [["my manifests"], ["shop", "wiki"]])
