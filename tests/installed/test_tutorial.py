@@ -1,6 +1,7 @@
 """Checks that the tutorials print what they show."""
 
 import subprocess
+import sys
 
 from dev.harness.workspace import ROOT
 from tests.installed.tutorial import COMMANDS, NEXT, Typed
@@ -28,6 +29,9 @@ def test_the_tutorial_and_the_guides_never_speak_of_an_operator(tutorial: Typed)
 
 
 def test_the_archives_of_a_release_can_be_built() -> None:
-    done = subprocess.run(["make", "wheel"], cwd=ROOT, capture_output=True, text=True, check=False)
+    # The python3 on a test's PATH is a temporary link, and the environment of make outlives it.
+    command = ["make", "wheel", f"PYTHON={sys.executable}"]
+
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
 
     assert done.returncode == 0, done.stdout + done.stderr

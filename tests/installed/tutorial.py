@@ -1,4 +1,4 @@
-"""Types the commands of tutorials and guides into one shell, in the practice environment.
+"""Types the README, the tutorial and the guides into one shell, in the practice environment.
 
 PIC_TUTORIAL_PYTHON names the Python to install into (default: `python3` on PATH).
 PIC_TUTORIAL_SOURCE is `checkout`, the default; `wheel`: what `make wheel` builds; or `git`: the
@@ -6,6 +6,7 @@ last commit of this checkout, by its URL.
 """
 
 import os
+import re
 import shlex
 import shutil
 import sys
@@ -25,10 +26,12 @@ from tests.support.practice_steps import (
     BEFORE_IMPORT,
     BEFORE_PULUMI_UP,
     BEFORE_REVIEW,
+    INTO_README_REPOSITORY,
     INTO_REPOSITORY,
     WITH_OPERATOR,
+    ask_pangolin,
 )
-from tests.support.typed_pages import GUIDES, Command, File, steps
+from tests.support.typed_pages import GUIDES, Command, File, read_readme_blocks, steps
 
 CHECKOUT = Command(f"cd {shlex.quote(str(ROOT))}")
 # These replace an answer to Pulumi or to pic, or spare a preview.
@@ -37,6 +40,8 @@ UNATTENDED = {
     "pulumi destroy": "pulumi destroy --yes --skip-preview",
     "--job-kubeconfig": "--yes --job-kubeconfig",
     "~/": "$TMPDIR/",
+    "PANGOLIN_URL=https://api.example.com": "PANGOLIN_URL=$PANGOLIN_URL",
+    "read -rs PANGOLIN_API_KEY": 'read -rs PANGOLIN_API_KEY <<< "$PANGOLIN_API_KEY"',
 }
 # `pic init` has other defaults in a script than for a reader, who presses Enter at each question.
 AT_TERMINAL = r"""at_terminal() {
@@ -46,16 +51,47 @@ AT_TERMINAL = r"""at_terminal() {
 SETUP_FILE = 'import sys, yaml; print(next(yaml.safe_load_all(sys.stdin))["data"]["setup.json"])'
 
 
+def _add_answers(step: File | Command) -> File | Command:
+    """Return a step with the answers that its page tells the reader to give."""
+    if isinstance(step, File):
+        return step
+    text = step.text
+    for old, new in UNATTENDED.items():
+        text = text.replace(old, new)
+    return replace(step, text=re.sub(r"(^|&& )(pic init)", r"\1at_terminal \2", text))
+
+
 def _as_reader(page: str) -> Iterator[File | Command]:
-    """Yield the steps of a page, with the answers that the page tells its reader to give."""
-    for step in steps(page):
-        text = step.text
-        if isinstance(step, Command):
-            for old, new in UNATTENDED.items():
-                text = text.replace(old, new)
-            if text.startswith("pic init"):
-                text = f"at_terminal {text}"
-        yield replace(step, text=text)
+    return map(_add_answers, steps(page))
+
+
+def _remove_leftovers() -> Iterator[Command]:
+    """Yield what gives the next reader a cluster and a shell without traces of a project."""
+    # A job's account would draw the register of the operator's example to the tutorial's.
+    kinds = "sa,secret,role,rolebinding,clusterrole,clusterrolebinding"
+    yield Command(f"kubectl delete {kinds} -A -l pic.ingress.k8s.io/job")
+    yield Command("kubectl delete ingress --all --all-namespaces")
+    yield Command('rm "$TMPDIR/pic.kubeconfig"')
+    yield Command("unset PULUMI_CONFIG_PASSPHRASE PULUMI_RUN_PROGRAM")
+
+
+def _follow_readme() -> Iterator[File | Command]:
+    """Yield the README's three uses in their order, and then let its job deploy a new login."""
+    *_, job = _as_reader("run-on-a-schedule")
+    yield from BEFORE_PULUMI_UP
+    yield from BY_HAND
+    yield from INTO_README_REPOSITORY
+    yield from SCHEDULE
+    yield Command("project=$PWD")
+    yield from REVIEW
+    yield Command("ls .github/workflows", ("pic-review-prod.yml", "pic-schedule-prod.yml"))
+    yield ask_pangolin("shop.example.com public")
+    yield Command("kubectl -n apps annotate ingress shop pangolin.ingress.k8s.io/sso-roles=Member")
+    yield Command(f'cd "$project" && {job.text}')
+    yield ask_pangolin("shop.example.com login")
+    yield Command("pulumi destroy --yes --skip-preview --stack prod")
+    yield Command("kubectl delete namespace apps pic")
+    yield from _remove_leftovers()
 
 
 def _as_watcher() -> Iterator[Command]:
@@ -92,11 +128,7 @@ def _ways_to_run() -> Iterator[File | Command]:
     yield from _as_reader("state")
     yield from _as_watcher()
     yield destroy
-    # A job's account would draw the register of the operator's example to the tutorial's.
-    kinds = "sa,secret,role,rolebinding,clusterrole,clusterrolebinding"
-    yield Command(f"kubectl delete {kinds} -A -l pic.ingress.k8s.io/job")
-    yield Command("kubectl delete ingress --all --all-namespaces")
-    yield Command("unset PULUMI_CONFIG_PASSPHRASE PULUMI_RUN_PROGRAM")
+    yield from _remove_leftovers()
 
 
 def _read_guide(page: str) -> Iterator[File | Command]:
@@ -105,13 +137,19 @@ def _read_guide(page: str) -> Iterator[File | Command]:
     yield from steps(page)
 
 
+SET_UP, BY_HAND, SCHEDULE, REVIEW = (
+    list(map(_add_answers, block)) for block in read_readme_blocks()
+)
 TUTORIAL = list(_as_reader("tutorial"))
 # The guides send their readers to the tutorial to install pic, but not for its project.
 PROJECT = TUTORIAL.index(Command("mkdir $TMPDIR/hosts && cd $TMPDIR/hosts"))
 WITH_PROJECT = [*TUTORIAL[PROJECT:], *(step for page in GUIDES for step in _read_guide(page))]
 STEPS = [
     CHECKOUT,
-    *TUTORIAL[:PROJECT],
+    *SET_UP,
+    # The tutorial installs pic with the README's commands, and once is enough.
+    *(step for step in TUTORIAL[:PROJECT] if step not in SET_UP),
+    *_follow_readme(),
     *_ways_to_run(),
     # The simulated Pangolin serves no visitors, so the pages tell its users to skip curl.
     *(step for step in WITH_PROJECT if not step.text.startswith("curl ")),

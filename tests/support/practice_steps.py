@@ -1,8 +1,10 @@
 """Commands that the tests type in the practice environment, and that the manual leaves out."""
 
+import shlex
+
 from tests.support.typed_pages import Command
 
-# The reader of docs/pulumi-up.md has these two Ingresses.
+# The readers of the README and of docs/pulumi-up.md have these two Ingresses.
 BEFORE_PULUMI_UP = (
     Command('cd "$(mktemp -d)" && kubectl create namespace apps'),
     *(
@@ -15,6 +17,35 @@ BEFORE_PULUMI_UP = (
     ),
     Command("kubectl -n apps annotate ingress wiki pangolin.ingress.k8s.io/sso=true"),
 )
+
+# The reader of the README goes to a repository with manifests. A branch there adds a login.
+# A job cannot install pic from a local git URL, so `pic init` has to write such a file again.
+INTO_README_REPOSITORY = (
+    Command("if grep -q git+file requirements.txt; then rm requirements.txt; fi"),
+    Command('cd "$(mktemp -d)" && git init --quiet && mkdir deploy'),
+    Command("kubectl -n apps get ingress shop --output yaml > deploy/shop.yaml"),
+    Command('git add deploy && git commit --quiet --message "Add the shop"'),
+    Command("git update-ref refs/remotes/origin/main HEAD"),
+    Command(
+        "kubectl annotate --local --filename deploy/shop.yaml --output yaml"
+        " pangolin.ingress.k8s.io/sso-roles=Member > edited && mv edited deploy/shop.yaml"
+    ),
+)
+
+_PRINT_LOGINS = """import json, sys
+for row in json.load(sys.stdin)["data"]["resources"]:
+    print(row["fullDomain"], "login" if row["sso"] else "public")"""
+
+
+def ask_pangolin(*shown):
+    """Return a command that lists the hosts without pic, and that must print these lines."""
+    return Command(
+        """printf 'Authorization: Bearer %s' "$PANGOLIN_API_KEY" | curl --silent --noproxy '*'"""
+        ' --header @- "$PANGOLIN_URL/v1/org/$PANGOLIN_ORG/resources"'
+        f" | python3 -c {shlex.quote(_PRINT_LOGINS)}",
+        shown,
+    )
+
 
 # The reader of docs/run-on-a-schedule.md moves that project into a repository with other things.
 # A job cannot install pic from a local git URL, so `pic init` has to write such a file again.

@@ -1,4 +1,4 @@
-"""Reads what the tutorial and guides ask a reader to save and to type."""
+"""Reads what the README, the tutorial and the guides ask a reader to save and to type."""
 
 import re
 from dataclasses import dataclass
@@ -35,6 +35,14 @@ def steps(name: str) -> list[File | Command]:
             for command, *shown in map(str.splitlines, f"\n{text}".split("\n$ ")[1:]):
                 found.append(Command(command, tuple(filter(None, shown))))
     return found
+
+
+def read_readme_blocks():
+    """Return the commands of each block in the README's section *Use it*."""
+    readme = (ROOT / "README.md").read_text(encoding="utf-8")
+    section = readme.partition("\n## Use it\n")[2].partition("\n## ")[0]
+    blocks = re.findall(r"^```sh\n(.*?)^```", section, re.DOTALL | re.MULTILINE)
+    return [[Command(line) for line in block.splitlines()] for block in blocks]
 
 
 def comparable(text: str) -> str:
