@@ -37,3 +37,19 @@ jobs:
       - run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update && sudo apt-get install --yes dnsmasq-base
       - run: make ${{ matrix.arguments }}
+
+  # Installs pic and runs make test on today's Debian 13, which has only the packages that the README names.
+  stock:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false}
+      - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
+        with: {python-version: "3.11"}
+      - run: sudo apt-get update && sudo apt-get install --yes mmdebstrap debian-archive-keyring
+      # sudo has a PATH of its own, which leads to another Python.
+      - run: make setup
+      - run: sudo make test-stock

@@ -51,10 +51,15 @@ def install_python(version: str, folder: Path) -> Path:
     return conda.install(context, [f"python={version}"]) / "python"
 
 
+def copy_checkout(copy: Path) -> None:
+    """Copy the checkout as it would come from an archive: without `.git` and without caches."""
+    shutil.copytree(CHECKOUT, copy, symlinks=True, ignore=shutil.ignore_patterns(*_NOT_COPIED))
+
+
 def set_up_home(home: Path, python: Path) -> Path:
     """Make the stranger's home, and return the copy of the checkout, with its packages."""
     checkout = home / "my projects" / "pic"
-    shutil.copytree(CHECKOUT, checkout, symlinks=True, ignore=shutil.ignore_patterns(*_NOT_COPIED))
+    copy_checkout(checkout)
     (home / ".gitconfig").write_text(GIT_SETTINGS)
     # With hard links, the files in uv's cache would get the new owner too.
     environment = os.environ | {"UV_LINK_MODE": "copy", "MAKEFLAGS": ""}

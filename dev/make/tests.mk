@@ -1,6 +1,6 @@
 ##@ More checks (tests/README.md)
 
-.PHONY: test-all test-rest test-engine types types-darwin tutorial cases compare test-newest test-stranger test-traefik test-runners test-node test-pangolin record-pangolin
+.PHONY: test-all test-rest test-engine types types-darwin tutorial cases compare test-newest test-stranger test-stock test-traefik test-runners test-node test-pangolin record-pangolin
 
 # The modules whose server can be a real Pangolin. The tests of safety make thousands of changes, in the simulated one.
 REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
@@ -24,7 +24,7 @@ types: setup ## Checks only the types
 types-darwin: setup ## Checks the types as on macOS
 	@$(VENV)/bin/mypy --platform darwin --cache-dir .mypy_cache/darwin pic dev __main__.py
 
-tutorial: toolchain ## Types the commands of the tutorial and the guides
+tutorial: toolchain ## Types the commands of the README, the tutorial and the guides
 	@$(PY) -m pytest -q $(SLOWEST) $(if $(filter no,$(WEEKLY)),-m "not weekly" )tests/installed
 
 cases: setup ## Plans the inputs that other tools got wrong
@@ -38,6 +38,9 @@ test-newest: toolchain ## Tests the program, the providers and the driver with t
 
 test-stranger: setup ## Runs make test on the newest Python, in awkward surroundings; ARGS="--python 3.13"
 	@$(PY) -m dev.checks.stranger $(ARGS)
+
+test-stock: setup ## Installs pic and runs make test on a stock Debian 13; needs root; ARGS="--suite bookworm"
+	@$(PY) -m dev.checks.stock $(ARGS)
 
 test-traefik: toolchain servers ## Compares plans with a real Traefik; SETUPS=500 SEED=1
 	@$(PY) -m tests.traefik --count $(or $(SETUPS),500) --seed $(SEED) $(ARGS)

@@ -92,6 +92,11 @@ def test_a_release_waits_for_no_test_that_installs_the_newest_versions():
     assert unpinned <= list_commands_of_workflows("newest.yml")[0]
 
 
+def test_a_stock_system_is_tested_for_each_commit_and_stops_no_release():
+    assert read_jobs("newest.yml")["stock"]["steps"][-1] == {"run": "sudo make test-stock"}
+    assert "test-stock" not in (WORKFLOWS / "test.yml").read_text()
+
+
 def test_the_script_for_a_fresh_machine_has_the_steps_of_make_ci():
     targets = re.findall(r"^[^#\n]*\bmake (.*)", (ROOT / ".ci/run").read_text(), re.MULTILINE)
 

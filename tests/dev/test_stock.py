@@ -1,0 +1,19 @@
+"""Tests what `make test-stock` takes from the README and from the machine."""
+
+from dev.checks import stock
+from dev.harness.workspace import ROOT
+
+
+def test_the_install_line_is_that_of_the_readme():
+    readme = (ROOT / "README.md").read_text(encoding="utf-8")
+
+    line = stock.read_install_line(readme)
+
+    assert f"```sh\n{line}\n" in readme
+
+
+def test_the_user_gets_the_proxy_and_none_of_the_other_variables():
+    proxy = {"https_proxy": "http://proxy.example:3128"}
+    others = {"PIC_NEEDS_PROGRAMS": "1", "PATH": "/opt/tools/bin", "PIP_FIND_LINKS": "/opt/wheels"}
+
+    assert stock.select_variables(proxy | others) == stock.select_variables({}) | proxy
