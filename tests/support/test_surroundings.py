@@ -16,6 +16,7 @@ from pic.cluster import connection
 from pic.core.errors import ClusterError
 from pic.settings.parse import Settings
 from tests.support.helm import HelmError, helm
+from tests.support.installed import MISSING, end_without
 
 
 def test_pic_finds_no_cluster():
@@ -62,6 +63,8 @@ def test_next():
 
 @pytest.mark.parametrize("workers", ["0", "1"])
 def test_a_test_sees_only_the_variables_that_may_pass(tmp_path, workers):
+    if "git" in MISSING:
+        end_without("git", "apt-get install git")
     (tmp_path / ".gitconfig").write_text("[commit]\ngpgsign = true\n")
     (tmp_path / "test_probe.py").write_text(PROBE)
     outer = {"PATH": os.environ["PATH"], "HOME": str(tmp_path), "PYTHONPATH": str(ROOT)}
