@@ -48,8 +48,8 @@ def test_the_helm_release_renders_the_chart_of_its_source() -> None:
 @needs_helm
 @pytest.mark.parametrize(("image", "tag"), [({}, RELEASE), ({"tag": "1.2.3-rc.1"}, "1.2.3-rc.1")])
 def test_the_helm_release_of_a_tag_runs_the_image_that_the_tag_publishes(image, tag):
-    page = (ROOT / "docs/deploying.md").read_text(encoding="utf-8")
-    (repository,) = re.findall(r"For the repository `acme/pic`, the image is `(\S+)`", page)
+    page = (ROOT / "docs/install-with-helm.md").read_text(encoding="utf-8")
+    (repository,) = re.findall(r"names its image, `(\S+)`", page)
     values = by_kind("deploying", "pic.yaml")["HelmRelease"]["spec"]["values"]
 
     rendered = render({**values, "image": {"repository": repository, **image}})
