@@ -9,7 +9,6 @@ pic manages the parts that it declares, and leaves the others as they are in Pan
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
-from functools import lru_cache
 from ipaddress import ip_network
 from typing import Any
 
@@ -245,7 +244,7 @@ UNSEEN_LOGIN = AccessPolicy(unseen_login=True)
 _NO_PARTS: frozenset[Part] = frozenset()
 
 
-@lru_cache(maxsize=1024)  # most hosts share a few values, and a run asks several times for each
+# A cache would give a host the rules of another, because equal rules may differ in their spelling.
 def make_declared_policy(
     access: Access, *, sso: bool, blocked: bool, enabled: bool = True
 ) -> AccessPolicy:

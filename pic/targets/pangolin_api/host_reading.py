@@ -8,7 +8,7 @@ from typing import Any, TypeVar, cast
 
 from pic.core.errors import PangolinError
 from pic.core.json_values import as_str
-from pic.model.access_control.access import Access
+from pic.model.access_control.access import Access, AccessRule
 from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
 from pic.model.published import (
     Detail,
@@ -98,21 +98,23 @@ class ApiHostReader:
             problem = readback.describe_unknown_access(live, question.managed)
         detail = replace(
             detail,
-            access=self._intern_value(detail.access),
+            access=self._intern_value(detail.access, detail.access.rules or ()),
             role_ids=self._intern_value(detail.role_ids),
         )
         return HostReading(
             question=question,
             at=now,
-            policy=self._intern_value(policy),
+            policy=self._intern_value(policy, policy.rules),
             detail=detail,
             problem=problem,
             failure=_find_read_failure(policy),
         )
 
-    def _intern_value(self, value: T) -> T:
+    def _intern_value(self, value: T, rules: Sequence[AccessRule] = ()) -> T:
         """Return one object for equal values. The watcher keeps a reading of every host."""
-        return cast("T", self._interned_by_repr.setdefault(repr(value), value))
+        # `repr` leaves out how the value's rules are spelt, on which the host's digests depend.
+        key = repr((value, [rule.written for rule in rules]))
+        return cast("T", self._interned_by_repr.setdefault(key, value))
 
     def _fetch_current_row(self, reader: ResourceReader) -> PublicResource:
         """Return the row of a resource, which is read again if the resource itself contradicts it.
