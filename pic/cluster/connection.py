@@ -164,7 +164,7 @@ class ApiTransport:
 
     def request(self, method: str, path: str, body: object) -> object:
         """Send a body to a path and return the decoded JSON of the response."""
-        policy = http.Policy(self.timeouts, LARGEST, repeated=("GET",))
+        policy = http.Policy(self.timeouts, LARGEST, repeated=("GET",), throttles_first=True)
         if "resourceVersionMatch=" in path:
             # A 504 says that the watch cache lags, after the server has waited three seconds for
             # it. The caller then reads from etcd, so each retry would only add that wait.

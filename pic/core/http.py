@@ -68,6 +68,8 @@ class Policy:
             response was lost, so that is tried again only while no connection exists.
         busy: The statuses that are worth a retry.
         reuse: Whether a connection may serve another request.
+        throttles_first: Whether the server answers 429 before it acts on a request. That status
+            then repeats every method.
     """
 
     timeouts: Timeouts
@@ -75,6 +77,7 @@ class Policy:
     repeated: tuple[str, ...] = ()
     busy: tuple[int, ...] = (429, *SERVER_FAULTS)
     reuse: bool = True
+    throttles_first: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -247,14 +250,23 @@ def _make_proxy_pool(url: str, options: dict[str, Any]) -> Pool:
     return urllib3.ProxyManager(f"{proxy.scheme}://{proxy.netloc.rpartition('@')[2]}", **options)
 
 
+class _RetryIfThrottled(urllib3.Retry):
+    """Repeats a request only after a 429. urllib3 would also do so after a 503 with Retry-After."""
+
+    def is_retry(self, method: str, status_code: int, has_retry_after: bool = False) -> bool:  # noqa: FBT001, FBT002 - urllib3's signature
+        return status_code == 429 and super().is_retry(method, status_code, has_retry_after)
+
+
 def send(connections: Pool, policy: Policy, request: Request) -> Response:
     """Send a request, as often as the policy allows, and return the last response."""
-    more = None if request.method in policy.repeated else 0
-    retries = urllib3.Retry(
+    is_repeatable = request.method in policy.repeated
+    more = None if is_repeatable else 0
+    retry_class = urllib3.Retry if is_repeatable else _RetryIfThrottled
+    retries = retry_class(
         total=policy.timeouts.retries,
         read=more,
         other=more,
-        status=more,
+        status=None if policy.throttles_first else more,
         # urllib3 does not wait before the first retry, and waits twice the factor before the next.
         backoff_factor=policy.timeouts.backoff / 2,
         retry_after_max=policy.timeouts.retry_after,
