@@ -41,6 +41,7 @@ from pic.targets.base.doctor_context import DoctorContext
 
 CHECKS = ("passphrase", "locks", "state")
 NO_STACK = 6  # the exit code of the Pulumi CLI if the backend has no such stack
+_WHOAMI = ("whoami", "--verbose", "--json")
 
 
 def examine(context: DoctorContext, stack: CheckedStack, *, has_project: bool) -> Iterator[Finding]:
@@ -70,9 +71,8 @@ def examine(context: DoctorContext, stack: CheckedStack, *, has_project: bool) -
         yield from (make_skip(name, "the name of the stack is unknown") for name in CHECKS)
 
 
-def _read_backend_url(context: DoctorContext) -> str:
+def _parse_backend_url(result: CommandResult) -> str:
     """Return the URL of the backend; empty if the CLI is not logged in or cannot reach it."""
-    result = context.run_pulumi("whoami", "--verbose", "--json")
     return (
         as_str(as_map(json.loads(result.stdout), "whoami").get("url")) if result.code == 0 else ""
     )
@@ -89,9 +89,15 @@ def _check_backend(context: DoctorContext, stack: str | None) -> Iterator[Findin
         remedy = "set PULUMI_BACKEND_URL, or run pulumi login"
         yield make_failure("backend", *(damage or (result.reason, remedy)))
         return
+    # The list of stacks works without a user's name, but a deployment does not.
+    identity = context.run_pulumi(*_WHOAMI)
+    if identity.code != 0:
+        remedy = "correct that, because Pulumi cannot deploy while pulumi whoami fails"
+        yield make_failure("backend", identity.reason, remedy)
+        return
     stacks = as_list(json.loads(result.stdout), "stacks")
     names = {shorten_stack_name(as_str(as_map(entry, "stack").get("name"))) for entry in stacks}
-    url = location.format_url(_read_backend_url(context))
+    url = location.format_url(_parse_backend_url(identity))
     if stack and shorten_stack_name(stack) not in names:
         advice = f"{wording.name_deployer()} creates the stack, or run pulumi stack init {stack}"
         if wording.get_renderer().is_scheduled:
@@ -190,7 +196,7 @@ def _explain_encryption_failure(context: DoctorContext, stack: str, reason: str)
 
 def _check_locks(context: DoctorContext, stack: str, settings: Settings) -> Iterator[Finding]:
     name = "locks"
-    url = _read_backend_url(context)
+    url = _parse_backend_url(context.run_pulumi(*_WHOAMI))
     if not url:
         yield make_skip(name, "the state backend does not answer")
     elif (store := stores.make_folder_store(url, context.root)) is None:

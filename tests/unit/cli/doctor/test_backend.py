@@ -137,9 +137,27 @@ def test_a_missing_passphrase_and_another_provider_have_remedies_of_their_own(
 
 
 def test_an_empty_url_of_the_backend_leaves_the_locks_unknown(checkout: FakeCheckout) -> None:
-    checkout.answer("whoami", code=1)
+    checkout.answer("whoami", json.dumps({"url": ""}))
 
     assert skips(findings(checkout)[2:], ["locks"])
+
+
+def test_the_backend_fails_with_the_reason_of_whoami(checkout):
+    reason = "user: Current requires cgo or $USER set in environment"
+    checkout.answer("whoami", err=f"error: {reason}", code=255)
+
+    first, *others = findings(checkout)
+
+    assert fails(first, "backend", reason, "pulumi whoami")
+    assert "pulumi login" not in str(first)
+    assert skips(others, ["passphrase", "locks"])
+
+
+def test_a_warning_of_whoami_is_no_failure(checkout):
+    url = f"file://{checkout.root}/state"
+    checkout.answer("whoami", json.dumps({"url": url}), err="error: cannot look for an update")
+
+    assert findings(checkout)[0] == make_pass("backend", url)
 
 
 def record(checkout: FakeCheckout, pid: int, start: int | None) -> None:
