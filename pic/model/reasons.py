@@ -787,7 +787,7 @@ class Reason(StrEnum):
         " every stranger in that country skip the login, `deny path /admin*` does not refuse"
         " `/admin/users`, and `deny path /` refuses only the home page. `/admin,/metrics` is one"
         " path, and not two. A rule has no effect below another that covers it, and Pangolin's"
-        " versions disagree on a path with `%20` or `..`. A path with `#` matches no request, and"
+        " versions disagree on a path with `%20` or `..`. A path with `#` matches no fragment, and"
         " `deny cidr 0.0.0.0/0` alone lets IPv6 through. Below `>-`, a comment swallows the later"
         " rules, roles, users, addresses or DNS names. pic reads the list as it is written.",
         "Write what the message shows, unless you mean the list as it is.",

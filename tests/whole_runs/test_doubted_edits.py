@@ -107,6 +107,53 @@ def test_a_folder_that_loses_its_star_stays_shut_after_trouble(host, trouble):
         assert (host.admitted, host.admits("ops/admin/x")) == ({"ops"}, False)
 
 
+@pytest.mark.parametrize("ending", ["deny cidr 0.0.0.0/0", pytest.param(NOBODY_ELSE, marks=slow)])
+@pytest.mark.parametrize("wide", ["pass path /*", pytest.param("pass cidr 0.0.0.0/0", marks=slow)])
+def test_an_older_doubt_about_an_ending_does_not_excuse_a_rule_that_covers_it(host, wide, ending):
+    old, new = f"pass cidr 10.0.0.0/8, {ending}", f"{wide}, {ending}"
+
+    run = edit_rules(host, old, new, sso_roles="Ops")
+
+    assert (len(run.report["held"]), host.admitted) == (1, set())
+
+
+def test_an_older_doubt_about_an_ending_excuses_itself(host):
+    old, new = (f"pass cidr {net}, deny cidr 0.0.0.0/0" for net in ("10.0.0.0/8", "192.0.2.0/24"))
+
+    assert edit_rules(host, old, new, sso_roles="Ops").code == 0
+
+
+BOTH_FORMS = "{0} path /admin, {0} path /admin/*"
+
+
+def test_a_folder_in_both_forms_may_get_a_login(host):
+    old, new = (f"{BOTH_FORMS.format(action)}, allow path /*" for action in ("deny", "pass"))
+
+    run = edit_rules(host, old, new, sso_roles="Ops")
+
+    assert run.code == 0
+    assert (host.admits("ops/admin/x"), host.admits("stranger/admin/x")) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "login"),
+    [
+        (BOTH_FORMS.format("deny"), BOTH_FORMS.format("pass"), {}),
+        pytest.param(
+            "deny path /admin/*, allow path /*",
+            "pass path /admin, allow path /*, pass path /admin/*",
+            {"sso_roles": "Ops"},
+            marks=slow,
+        ),
+    ],
+    ids=["without a login", "below an allow"],
+)
+def test_a_pass_that_shuts_nothing_does_not_replace_the_folder(host, old, new, login):
+    run = edit_rules(host, old, new, **login)
+
+    assert (bool(run.report["held"]), host.admits("stranger/admin/x")) == (True, False)
+
+
 def test_a_folder_that_another_rule_covers_needs_no_star(host):
     old, new = "deny path /admin/x/*, deny path /y", "deny path /admin/x, deny path /admin/*"
 
@@ -187,3 +234,13 @@ def test_the_end_of_a_block_that_was_set_during_a_hold_is_held_for_a_true_reason
     run = host.deploy(sso_roles="Ops", block_access="false")
 
     assert says(list_hold_reasons(run)[-1], "block-access", "no held change")
+
+
+@slow
+def test_the_end_of_a_block_after_a_mistyped_end_is_held_for_a_true_reason(host):
+    for annotations in ({}, {"block_access": "true"}, {"block_access": "flase"}):
+        host.deploy(**annotations)
+
+    run = host.deploy(block_access="false")
+
+    assert says(list_hold_reasons(run)[-1], "block-access", "directly after")

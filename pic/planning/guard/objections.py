@@ -151,8 +151,8 @@ def describe_objection(objection: Objection) -> str:  # noqa: C901, PLR0911, PLR
             return f'no annotation sets {SSO} to "false"'
         case PlainObjection.BLOCK_OFF_IS_NO_EDIT:
             return (
-                f'{BLOCK}: "false" counts only if the owner\'s "true" was deployed while the host'
-                " had no held change and no error"
+                f'{BLOCK}: "false" counts only directly after the owner\'s "true", and only if'
+                " that was deployed while the host had no held change and no error"
             )
         case PlainObjection.BLOCK_NOT_OFF:
             return f'the owner has not changed {BLOCK} from "true" to "false"'

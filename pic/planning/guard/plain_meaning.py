@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from pic.model.access_control import rule_proof
-from pic.model.access_control.access import ALLOW, DENY, OPENNESS, AccessRule
+from pic.model.access_control.access import ALLOW, DENY, OPENNESS, PASS, AccessRule
 from pic.model.access_control.coverage import is_open, measure_coverage
 from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
 from pic.model.access_control.rule_lists import Rules
@@ -62,9 +62,12 @@ def find_doubted_loss(
             return DoubtedLoss(rule, "a comment may have swallowed that rule")
         if replacement := _find_rule_without_star(rule, before.rules, wanted):
             return OpenedFolder(rule, replacement)
-    older_doubts = rule_doubts.find_doubts(before.rules, has_login=before.has_login)
-    doubted_before = {rule for doubt in older_doubts for rule in doubt.rules}
+    older_doubts = list(rule_doubts.find_doubts(before.rules, has_login=before.has_login))
     for doubt in rule_doubts.find_doubts(wanted.rules, has_login=wanted.has_login):
+        # An ending that lacks IPv6 still refuses IPv4. So that older doubt must not excuse an edit
+        # after which no request gets to the ending at all.
+        excuses = [old for old in older_doubts if doubt.is_about_ending or not old.is_about_ending]
+        doubted_before = {rule for old in excuses for rule in old.rules}
         if not doubted_before.issuperset(doubt.rules):
             return DoubtedLoss(lost[0], doubt.message)
     return None
@@ -74,6 +77,10 @@ def _find_rule_without_star(
     lost: AccessRule, old: Rules, wanted: AccessPolicy
 ) -> AccessRule | None:
     """Return the new rule for `X` that has replaced one for `X/*`, if that opens the folder."""
+    # A list may have both forms. Without a login, `pass` lets everyone into the folder.
+    shutting_actions = (DENY, PASS) if wanted.has_login else (DENY,)
+    if any(replace(lost, action=action) in wanted.rules for action in shutting_actions):
+        return None
     for position, rule in enumerate(wanted.rules):
         is_new_path = rule.match == "path" and rule.action != ALLOW and rule not in old
         if is_new_path and lost.value == f"{rule.value.removesuffix('/')}/*":

@@ -29,10 +29,15 @@ _UNSPECIFIED_ADDRESSES = ("0.0.0.0", "0.0.0.0/32", "::", "::/128")  # noqa: S104
 
 
 class RuleDoubt(NamedTuple):
-    """Some rules of a list that pic doubts, and a message with the rules that were likely meant."""
+    """Some rules of a list that pic doubts, and a message with the rules that were likely meant.
+
+    Attributes:
+        is_about_ending: Whether the doubt is that a `deny` only seems to refuse everyone else.
+    """
 
     rules: Rules
     message: str
+    is_about_ending: bool = False
 
 
 def find_doubts(rules: Rules, *, has_login: bool) -> Iterator[RuleDoubt]:
@@ -51,8 +56,9 @@ def find_unreliable_rules(rules: Rules, *, has_login: bool) -> Iterator[RuleDoub
             yield RuleDoubt((rule,), f"{_describe_readings(rule)}. {_advise_plain_path(rule)}")
         if rule.match == "path" and "#" in rule.value:
             message = (
-                f"{rule} matches no request, because a browser does not send the # and what"
-                " follows it. Name a path that the browser requests, or remove the rule"
+                f"{rule} matches no fragment, because a browser does not send the # and what"
+                " follows it. It matches only a # within a name, which arrives as %23. Unless you"
+                " mean that, name a path that the browser requests"
             )
             yield RuleDoubt((rule,), message)
         if _has_separator(rule):
@@ -108,7 +114,7 @@ def _find_seeming_endings(rules: Rules) -> Iterator[RuleDoubt]:
                 f"{rule} refuses only {fitting}, and not everyone else. To refuse all other"
                 " visitors, end the rules with deny cidr 0.0.0.0/0 and deny cidr ::/0"
             )
-            yield RuleDoubt((rule,), message)
+            yield RuleDoubt((rule,), message, is_about_ending=True)
 
 
 def _describe_seeming_ending(rule: AccessRule, rules: Rules) -> str:

@@ -181,7 +181,7 @@ def _describe_unusable_names(access: Access, members: Members, org: str) -> Iter
             yield (
                 f"sso-users names {name}, but organisation {org} has no user with that email"
                 f" address or username. If the user has left, {advice}. Otherwise correct the name,"
-                " or invite the user in Pangolin's dashboard"
+                " or invite the user in Pangolin's dashboard and wait until they accept"
             )
         elif count > 1:
             yield (

@@ -84,7 +84,7 @@ def test_an_ending_for_ipv4_alone_is_doubted(exception):
 def test_a_path_with_a_fragment_is_doubted(rule):
     [doubt] = list_doubts(rule)
 
-    assert says(doubt, rule, "matches no request")
+    assert says(doubt, rule, "matches no fragment", "%23")
 
 
 @pytest.mark.parametrize(
