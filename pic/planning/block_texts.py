@@ -7,6 +7,15 @@ from typing import Protocol
 
 from pic.model.notices import Problem, Reason
 
+# The reasons with which `make_block_problem` is called.
+BLOCKING_REASONS = (
+    Reason.PROTECTION_MISSING,
+    Reason.RULE_CONFLICT,
+    Reason.ALLOW_LIST_BYPASSED,
+    Reason.UNKNOWN_FILTER,
+    Reason.HOST_FAILED,
+)
+
 
 def describe_block(*, is_deployed: bool) -> str:
     """Return the state of a blocked host, as the words that follow its name."""

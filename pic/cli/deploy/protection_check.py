@@ -1,4 +1,4 @@
-"""Fails `pic up --check-protection` for a protection that is not in force, a slip or a loss.
+"""Fails `pic up --check-protection` for a missing protection, a slip, an unasked block or a loss.
 
 The run has read every host before it deployed, so the check reads again only what the run has tried
 to change. It judges nothing itself: the rows of `pic status` say which protections are at risk.
@@ -89,6 +89,7 @@ def _read_and_check(
 
     hosts = [_build_block(row) for row in report.rows if row.risks]
     hosts += _build_slip_blocks(context.plan.notices)
+    hosts += _build_outage_blocks(context)
     hosts += _build_loss_blocks(record)
     unread = [str(failure) for failure in context.plan.unread]
     if hosts or unread:
@@ -152,6 +153,15 @@ def _build_slip_blocks(notices: Sequence[Notice]) -> list[Block]:
     }
     label = "waiting for a corrected list of roles"
     return [Block("!", host, label, details=(message,)) for host, message in sorted(slips)]
+
+
+def _build_outage_blocks(context: RunContext) -> list[Block]:
+    """Return a block of text for each host that is down until someone corrects a mistake."""
+    label = "blocked, although no annotation asks for that"
+    return [
+        Block("!", host, label, details=tuple(map(format_sentence, mistakes)))
+        for host, mistakes in context.unrequested_blocks.items()
+    ]
 
 
 def _build_loss_blocks(record: RunOutcome) -> list[Block]:

@@ -73,7 +73,8 @@ def add(verbs: common.Verbs) -> None:
         "--check-protection",
         action="store_true",
         help=f"read every host as {pic} status does, repair what differs, and exit with code 6 if"
-        " a protection is still not in force or cannot be verified",
+        " a protection is still not in force or cannot be verified, or if a host is blocked"
+        " although no annotation asks for that and no change of it is held",
     )
     verb.add_argument("--report", metavar="FILE", help="write what happened to a file, as JSON")
     verb.add_argument(

@@ -15,6 +15,7 @@ from tests.histories.luck import Luck
 from tests.histories.steps import Fail
 from tests.support import pipelines
 from tests.support.dashboard_rules import allow_path
+from tests.support.narrowing import NOBODY_ELSE, OFFICE
 from tests.support.rebuilding import NEW_CLUSTER, host, new_lab
 from tests.support.wording import says
 
@@ -128,6 +129,35 @@ def test_the_warning_about_a_mistyped_role_is_a_sentence(lab):
     code, log, _ = run_schedule(lab)
 
     assert (code, f"::warning::{WIKI} has lost access" in log) == (6, True)
+
+
+@on_both_forges
+def test_the_summary_names_a_blocked_host_and_its_mistake(lab, forge):
+    lab.expose("open")
+    lab.up()
+    lab.expose("open", sso_role="Ops")
+
+    code, log, summary = run_schedule(lab, forge=forge)
+
+    assert code == 6
+    assert says(summary.partition("Warnings")[0], host("open"), "sso-role ")
+    if forge == "github":
+        assert f"\n::warning::{host('open')} is blocked, although" in log
+
+
+@pytest.mark.parametrize("lab", ["pangolin"], indirect=True)
+@pytest.mark.parametrize(
+    "asked", [{"require_login": "true"}, {"rules": f"{OFFICE}, {NOBODY_ELSE}"}]
+)
+def test_a_protection_that_an_operator_lacks_fails_the_job(lab, asked):
+    lab.expose("open")
+    lab.up()
+    lab.expose("open", **asked)
+
+    code, _, summary = run_schedule(lab)
+
+    assert code == 6
+    assert re.search(rf"! {host('open')} +blocked, although", summary)
 
 
 def test_an_offline_site_and_a_refused_host_do_not_fail_the_job(lab):
