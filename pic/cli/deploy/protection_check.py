@@ -157,7 +157,7 @@ def _build_slip_blocks(notices: Sequence[Notice]) -> list[Block]:
 
 def _build_outage_blocks(context: RunContext) -> list[Block]:
     """Return a block of text for each host that is down until someone corrects a mistake."""
-    label = "blocked, although no annotation asks for that"
+    label = "blocked, although no annotation asks for a block"
     return [
         Block("!", host, label, details=tuple(map(format_sentence, mistakes)))
         for host, mistakes in context.unrequested_blocks.items()
