@@ -229,7 +229,7 @@ def _serialise_proxy(proxy: ProxyEntry) -> dict[str, object]:
             {
                 "name": passed_filter.name,
                 "kind": passed_filter.kind,
-                "marks": " ".join(passed_filter.marks),
+                "marks": " ".join(passed_filter.hashes),
             }
             for passed_filter in proxy.passed
         ],

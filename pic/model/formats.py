@@ -276,8 +276,8 @@ FOR_EVERYONE = "everyone"
 ROUTES_OF_UNREAD_NAMESPACES = "*"
 # Begins the tokens that stay in the register while their route is absent.
 LASTING = "#"
-# The mark that all routes for exactly one host share.
-HOST_MARK = "*"
+# Stands among the hashes of a route for its host, so all routes for exactly that host share it.
+WHOLE_HOST = "*"
 
 
 def format_backend_address(address: str, port: int) -> str:

@@ -84,30 +84,30 @@ class PassedFilter(NamedTuple):
 
     Attributes:
         kind: A `FilterKind`, or `unread`.
-        marks: Short hashes that identify the routes with this filter.
+        hashes: Short hashes that identify the routes with this filter. The stored key is `marks`.
     """
 
     name: str
     kind: str
-    marks: tuple[str, ...]
+    hashes: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class ProxyEntry:
     """The routes and filters that pic last saw at the proxy that a host leads to.
 
-    A mark is a short hash that stands for a route or the like, since the register has little room.
+    The register has little room, so a short hash stands for each route, filter or backend.
 
     Attributes:
         address: The proxy's Service and port.
         logins: The names of the logins in front of the host's routes.
         filters: The names of the address lists and unknown filters in front of them.
-        public: A mark for each route that strangers reached, each unapproved filter that they
+        public: A hash for each route that strangers reached, each unapproved filter that they
             passed, and each kind that pic could not list.
-        sources: A mark for each route that has asked for the host, as long as it is served there.
-        protected: The marks of the routes that have a login (`guard.proxies.lost_logins`).
+        sources: A hash for each route that has asked for the host, as long as it is served there.
+        protected: The hashes of the routes that have a login (`guard.proxies.lost_logins`).
         passed: Each filter that is not harmless, also one that is missed or whose route is absent.
-        backends: A mark for each backend of the routes (`guard.second_names`).
+        backends: A hash for each backend of the routes (`guard.second_names`).
     """
 
     address: str

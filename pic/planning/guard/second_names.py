@@ -3,7 +3,7 @@
 Suppose that wiki.example.com has a password from the dashboard. A new docs.example.com of its
 namespace is a second name if the two share a source or a backend. Behind a proxy, namespace and
 backend are those of the route. Sources and backends are compared by the short hashes that the
-register stores. Each such mark covers the namespace.
+register stores. Each such hash covers the namespace.
 
 Pangolin's list shows the login methods and the addresses of every host, but not its rules. So the
 plan names the hosts that have a second name, and the run reads their rules and plans again.
@@ -58,21 +58,23 @@ class SecondNames:
         self._request = request
         self._desired = desired
         self._planned = {resource.host: resource for resource in desired.resources}
-        self._bypasses_by_mark: dict[str, list[Bypass]] = {}
+        self._bypasses_by_hash: dict[str, list[Bypass]] = {}
         self.first_names: set[str] = set()
 
     def find_bypass(self, new: Resource) -> Bypass | None:
         """Return the first protected host, by name, of which `new` is a second name."""
-        if not self._hosts_by_mark:
+        if not self._hosts_by_hash:
             return None
         owners = new.tenants or (new.namespace,)
-        marks = self._make_source_marks(new) | self._make_backend_marks(new, owners)
-        marks |= _make_namespace_marks(owners)
-        for mark in marks.difference(self._bypasses_by_mark):
-            hosts = self._hosts_by_mark.get(mark, ())
+        hashes = self._make_source_hashes(new) | self._make_backend_hashes(new, owners)
+        hashes |= _make_namespace_hashes(owners)
+        for short_hash in hashes.difference(self._bypasses_by_hash):
+            hosts = self._hosts_by_hash.get(short_hash, ())
             self.first_names.update(live.host for live in hosts)
-            self._bypasses_by_mark[mark] = list(filter(None, map(self._find_barrier, hosts)))
-        bypasses = (bypass for mark in marks for bypass in self._bypasses_by_mark[mark])
+            self._bypasses_by_hash[short_hash] = list(filter(None, map(self._find_barrier, hosts)))
+        bypasses = (
+            bypass for short_hash in hashes for bypass in self._bypasses_by_hash[short_hash]
+        )
         return min(
             (bypass for bypass in bypasses if bypass.host != new.host),
             key=lambda bypass: (bypass.barrier is Barrier.UNREAD_RULES, bypass.host),
@@ -84,14 +86,14 @@ class SecondNames:
         return VirtualHosts(self._request.snapshot, self._request.settings)
 
     @cached_property
-    def _hosts_by_mark(self) -> dict[str, list[LiveResource]]:
+    def _hosts_by_hash(self) -> dict[str, list[LiveResource]]:
         hosts: dict[str, list[LiveResource]] = {}
         for live in self._request.snapshot.live:
             # pic sees no dashboard through an operator, and a port has no protection.
             is_relevant = live.is_observed and not (live.port or live.is_bare)
             if is_relevant and self._request.memory.classify_owner(live) in USABLE:
-                for mark in self._make_live_marks(live):
-                    hosts.setdefault(mark, []).append(live)
+                for short_hash in self._make_live_hashes(live):
+                    hosts.setdefault(short_hash, []).append(live)
         return hosts
 
     def _find_barrier(self, live: LiveResource) -> Bypass | None:
@@ -140,48 +142,48 @@ class SecondNames:
             policy = effective_access.compute_policy_after(planned, live)
         return needs_login and misses_login(replace(policy, blocked=False, enabled=True))
 
-    def _make_live_marks(self, live: LiveResource) -> set[str]:
-        """Return the marks of the sources and backends that a host has or is to get."""
+    def _make_live_hashes(self, live: LiveResource) -> set[str]:
+        """Return the hashes of the sources and backends that a host has or is to get."""
         entry = self._request.memory.register.hosts.get(live.host) or make_entry_from_live(live)
         owners = entry.tenants or (live.namespace,)
         sources = set()
-        backends = self._make_backend_marks(live, owners)
+        backends = self._make_backend_hashes(live, owners)
         kind, _, name = entry.source.partition("/")
         if name:
             sources.add(hash_source(Ref(kind, entry.namespace, name)))
         planned = self._planned.get(live.host)
         if planned and not moves.is_move(entry, planned):
-            sources |= self._make_source_marks(planned)
-            backends |= self._make_backend_marks(planned, owners)
+            sources |= self._make_source_hashes(planned)
+            backends |= self._make_backend_hashes(planned, owners)
         if entry.proxy:
             sources.update(entry.proxy.sources)
             backends.update(entry.proxy.backends)
         # The routes of a host behind a proxy may have gone before pic noted their backends.
         doubted = () if backends or planned else owners
-        return sources | backends | _make_namespace_marks(doubted)
+        return sources | backends | _make_namespace_hashes(doubted)
 
-    def _make_source_marks(self, resource: Resource) -> set[str]:
-        """Return the marks of a host's sources, without a Gateway, which all its hosts share."""
+    def _make_source_hashes(self, resource: Resource) -> set[str]:
+        """Return the hashes of a host's sources, without a Gateway, which all its hosts share."""
         sources = [owner.about for owner in resource.owners if owner.kind != GATEWAY]
         sources += self._desired.behind_proxy.get(resource.host, ())
         return set(map(hash_source, sources))
 
-    def _make_backend_marks(
+    def _make_backend_hashes(
         self, host: Resource | LiveResource, owners: tuple[str, ...]
     ) -> set[str]:
-        """Return the marks of the backends of a host that the namespaces `owners` have."""
+        """Return the hashes of the backends of a host that the namespaces `owners` have."""
         snapshot = self._request.snapshot
         if virtual_host := self._virtual_hosts.find_virtual_host(host):
             sources = self._desired.behind_proxy.get(host.host, ())
-            return reached.compute_proxy_backend_marks(virtual_host, sources, snapshot)
+            return reached.compute_proxy_backend_hashes(virtual_host, sources, snapshot)
         routes = reached.build_pathless_routes(host.spec.targets, snapshot)
         return {
-            reached.compute_backend_mark(owner, route.backend)
+            reached.compute_backend_hash(owner, route.backend)
             for owner in owners
             for route in routes
         }
 
 
-def _make_namespace_marks(namespaces: Iterable[str]) -> set[str]:
-    """Return the marks that stand for any backend of some namespaces."""
+def _make_namespace_hashes(namespaces: Iterable[str]) -> set[str]:
+    """Return the hashes that stand for any backend of some namespaces."""
     return {f"{namespace}/*" for namespace in namespaces}

@@ -22,11 +22,11 @@ from pic.planning.sources.annotations import Switch
 
 
 class _Source(NamedTuple):
-    """A source as pic remembers it. Behind a Gateway, the register has its mark but no name."""
+    """A source as pic remembers it. Behind a Gateway, the register has its hash but no name."""
 
     kind: str
     namespace: str
-    mark: str
+    source_hash: str
 
 
 _UNKNOWN = _Source("", "", "")
@@ -76,17 +76,17 @@ def _find_host_sources(live: LiveResource, memory: Memory) -> Iterator[_Source]:
     if entry is None:
         return
     first = _parse_source(entry)
-    marks = set(entry.proxy.sources if entry.proxy else ())
+    hashes = set(entry.proxy.sources if entry.proxy else ())
     if first.kind == names.GATEWAY:
         for namespace in entry.tenants:
-            yield from (_Source(names.HTTP_ROUTE, namespace, mark) for mark in marks)
+            yield from (_Source(names.HTTP_ROUTE, namespace, source_hash) for source_hash in hashes)
         return
     yield first
-    # An entry names one source. Its annotations have the marks of all, and of their Gateways.
+    # An entry names one source. Its annotations have the hashes of all, and of their Gateways.
     gateways = (gateway.partition("/") for gateway in entry.gateways)
-    marks.update(entry.recorded_sources)
-    marks -= {hash_source(Ref(names.GATEWAY, place, name)) for place, _, name in gateways}
-    if marks - {first.mark}:
+    hashes.update(entry.recorded_sources)
+    hashes -= {hash_source(Ref(names.GATEWAY, place, name)) for place, _, name in gateways}
+    if hashes - {first.source_hash}:
         yield _UNKNOWN
 
 

@@ -203,28 +203,28 @@ def build_pathless_routes(backends: Iterable[Backend], snapshot: Snapshot) -> li
     return build_path_routes(pathless, snapshot, cluster_sites=[0])
 
 
-def compute_backend_mark(namespace: str, backend: str) -> str:
+def compute_backend_hash(namespace: str, backend: str) -> str:
     """Return the short hash by which the register remembers that a namespace uses a backend."""
     return make_digest(namespace, backend)[:8]
 
 
-def compute_proxy_backend_marks(
+def compute_proxy_backend_hashes(
     virtual_host: VirtualHost, sources: Collection[Ref], snapshot: Snapshot
 ) -> set[str]:
-    """Return the marks of the backends to which a proxy sends the requests for a host.
+    """Return the hashes of the backends to which a proxy sends the requests for a host.
 
     Unrelated hosts share wildcard routes and default backends, so those count only if they belong
     to the host's `sources`.
     """
-    marks = set()
+    hashes = set()
     for served in virtual_host.served:
         for route in served.routes:
             if route.host != virtual_host.host and served.about not in sources:
                 continue
             for backend in route.rule.backends:
                 name = _format_backend_name(backend, backend.port or route.port, snapshot)
-                marks.add(compute_backend_mark(served.about.namespace, name))
-    return marks
+                hashes.add(compute_backend_hash(served.about.namespace, name))
+    return hashes
 
 
 def is_served(backend: Backend) -> bool:

@@ -424,9 +424,9 @@ def _with_unique_router(backend: Backend) -> Backend:
     """
     backend = _with_regex_path(backend)
     path = backend.path or ""
-    mark = hashlib.sha256(path.encode()).hexdigest()[:8]
+    path_hash = hashlib.sha256(path.encode()).hexdigest()[:8]
     anchor = "^" if path.startswith("^") else ""
-    return replace(backend, path=f"{anchor}(?:{mark}){{0}}{path.removeprefix('^')}")
+    return replace(backend, path=f"{anchor}(?:{path_hash}){{0}}{path.removeprefix('^')}")
 
 
 def _with_regex_path(backend: Backend) -> Backend:

@@ -4,7 +4,7 @@
 login at all, for which an external check counts too. That shows the losses that block a host, and
 it is all that the registers of releases up to 0.4 know.
 
-`route_marks` says how the register recognises a route.
+`route_hashes` says how the register recognises a route.
 """
 
 from collections.abc import Collection, Sequence
@@ -12,21 +12,21 @@ from dataclasses import dataclass, replace
 
 from pic.model import formats
 from pic.model.access_control.policy import AccessPolicy
-from pic.model.formats import HOST_MARK
+from pic.model.formats import WHOLE_HOST
 from pic.model.notices import make_digest
 from pic.model.register import ProxyEntry
 from pic.planning.guard import kinds
 from pic.planning.guard.proxies.missed_filters import FilterHistory, may_replace_login
-from pic.planning.guard.proxies.route_marks import RouteMarks
+from pic.planning.guard.proxies.route_hashes import RouteHashes
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, group_by_object
 
-# An entry with logins and without any mark would read like one of release 0.3.
-_NO_MARK = "-"
+# An entry with logins and without any hash would read like one of release 0.3.
+_NO_HASH = "-"
 # An object may have thousands of paths, and the register has little room.
-_MOST_MARKS = 100
+_MOST_HASHES = 100
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,8 +35,8 @@ class ProxyLogins:
 
     Attributes:
         names: The names of the filters that are a login, or have replaced one.
-        marks: The marks that the routes with a login give the register.
-        open_marks: The marks of the routes without a login.
+        hashes: The hashes that the routes with a login give the register.
+        open_hashes: The hashes of the routes without a login.
         before: The register's entry for this proxy.
         opened: The routes that have lost their last login, and that strangers can reach.
         is_undecided: Whether only a later run can tell if a missing login matters.
@@ -44,8 +44,8 @@ class ProxyLogins:
     """
 
     names: set[str]
-    marks: set[str]
-    open_marks: set[str]
+    hashes: set[str]
+    open_hashes: set[str]
     before: ProxyEntry
     opened: Sequence[ProxyRoute]
     is_undecided: bool
@@ -94,22 +94,22 @@ class ProxyLogins:
         )
 
     def merge_with_entry(self, entry: ProxyEntry, *, has_unapproved_loss: bool) -> ProxyEntry:
-        """Return an entry with the filters and marks that the register must keep.
+        """Return an entry with the filters and hashes that the register must keep.
 
-        The entry keeps the marks of a route that is absent for now. With `has_unapproved_loss`, it
-        keeps the lost logins and their marks too, so that the next run finds the same loss.
+        The entry keeps the hashes of a route that is absent for now. With `has_unapproved_loss`, it
+        keeps the lost logins and their hashes too, so that the next run finds the same loss.
         """
         names = {*entry.logins, *self.names}
-        earlier_marks = set(self.before.protected) - self.marks
+        earlier_hashes = set(self.before.protected) - self.hashes
         if self.is_undecided or (has_unapproved_loss and self.opened):
             names.update(self.before.logins)
         else:
-            earlier_marks -= self.open_marks
-        # The present marks come first, so the earlier ones are cut off if there are too many.
-        marks = [*sorted(self.marks), *sorted(earlier_marks - {_NO_MARK})][:_MOST_MARKS]
-        if names and not marks:
-            marks = [_NO_MARK]
-        entry = replace(entry, logins=tuple(sorted(names)), protected=tuple(sorted(marks)))
+            earlier_hashes -= self.open_hashes
+        # The present hashes come first, so the earlier ones are cut off if there are too many.
+        hashes = [*sorted(self.hashes), *sorted(earlier_hashes - {_NO_HASH})][:_MOST_HASHES]
+        if names and not hashes:
+            hashes = [_NO_HASH]
+        entry = replace(entry, logins=tuple(sorted(names)), protected=tuple(sorted(hashes)))
         return self.filters.merge_with_entry(entry, has_unapproved_loss=has_unapproved_loss)
 
 
@@ -132,10 +132,10 @@ def compare_logins(
     # A change of the proxy is a matter for `bypasses`.
     if before is None or before.address != virtual_host.proxy.address:
         before = ProxyEntry(address="")
-    # Release 0.3 stored the names of the logins, but no marks. They count for the whole host.
+    # Release 0.3 stored the names of the logins, but no hashes. They count for the whole host.
     if before.logins and not before.protected:
-        before = replace(before, protected=(HOST_MARK,))
-    routes = RouteMarks(virtual_host, owners)
+        before = replace(before, protected=(WHOLE_HOST,))
+    routes = RouteHashes(virtual_host, owners)
     logins = {
         route: _find_login_names(filters, before) for route, filters in routes.filters.items()
     }
@@ -159,8 +159,8 @@ def compare_logins(
         ]
     return ProxyLogins(
         names=set().union(*logins.values()),
-        marks=set(routes.select_marks_to_remember(with_login_or_replacement)),
-        open_marks=routes.collect_uncovered_marks(with_login_or_replacement),
+        hashes=set(routes.select_hashes_to_remember(with_login_or_replacement)),
+        open_hashes=routes.collect_uncovered_hashes(with_login_or_replacement),
         before=before,
         opened=opened,
         is_undecided=login_may_be_hidden or policy.blocked,

@@ -4,7 +4,7 @@ pic cannot tell what a plugin or a Middleware from a file does, nor whether the 
 its job too. So pic reports each filter that leaves a route as missed, unless a new filter takes its
 place.
 
-The register keeps each filter with the marks of its routes (see `route_marks`).
+The register keeps each filter with the hashes of its routes (see `route_hashes`).
 """
 
 from collections.abc import Collection, Sequence
@@ -14,7 +14,7 @@ from pic.model import formats
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.proxies import FilterKind
 from pic.model.register import PassedFilter, ProxyEntry
-from pic.planning.guard.proxies.route_marks import RouteMarks
+from pic.planning.guard.proxies.route_hashes import RouteHashes
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.middlewares import CRD_SUFFIX
 from pic.planning.hosts.proxies.routes import ProxyRoute
@@ -23,7 +23,7 @@ from pic.settings.kinds import MIDDLEWARE, TRAEFIK_SERVICE
 
 # An object may have thousands of paths and filters, and the register has little room.
 _MOST_FILTERS = 10
-_MOST_MARKS = 20
+_MOST_HASHES = 20
 
 FilterId = tuple[str, str]  # the name and the kind, since one policy may have several kinds
 
@@ -56,7 +56,7 @@ class FilterHistory:
 
     def __init__(
         self,
-        routes: RouteMarks,
+        routes: RouteHashes,
         before: ProxyEntry,
         policy: AccessPolicy,
         unlisted: Collection[str],
@@ -73,16 +73,16 @@ class FilterHistory:
             ):
                 if self._is_followed(filter_id):
                     self._routes_by_filter.setdefault(filter_id, set()).add(route)
-        self._remembered_marks = {
-            (passed.name, passed.kind): set(passed.marks)
+        self._remembered_hashes = {
+            (passed.name, passed.kind): set(passed.hashes)
             for passed in before.passed
             if self._is_followed((passed.name, passed.kind))
         }
         self._left_routes = {
-            filter_id: self._find_vacated_routes(filter_id) for filter_id in self._remembered_marks
+            filter_id: self._find_vacated_routes(filter_id) for filter_id in self._remembered_hashes
         }
         self.missed: list[MissedFilter] = []
-        for name, kind in self._remembered_marks:
+        for name, kind in self._remembered_hashes:
             if exposed := self._find_exposed_routes((name, kind)):
                 is_login = kind == FilterKind.LOGIN
                 self.missed.append(MissedFilter(name, is_login=is_login, routes=exposed))
@@ -90,17 +90,17 @@ class FilterHistory:
     def merge_with_entry(self, entry: ProxyEntry, *, has_unapproved_loss: bool) -> ProxyEntry:
         """Return an entry with the filters that the register must keep.
 
-        The entry keeps the marks of a route that is absent for now. With `has_unapproved_loss`, it
+        The entry keeps the hashes of a route that is absent for now. With `has_unapproved_loss`, it
         also keeps those of the routes that have lost a filter, so that the next run finds the loss.
         """
         passed = []
-        filter_ids = self._routes_by_filter.keys() | self._remembered_marks.keys()
+        filter_ids = self._routes_by_filter.keys() | self._remembered_hashes.keys()
         for filter_id in sorted(filter_ids, key=self._rank_by_importance):
             name, kind = filter_id
             # pic blocks a host for an address list, and the end of that block needs an approval
             # already. If the list were remembered, its removal would need a second one.
             is_new_list = (
-                kind == FilterKind.ADDRESS_LIST and filter_id not in self._remembered_marks
+                kind == FilterKind.ADDRESS_LIST and filter_id not in self._remembered_hashes
             )
             if is_new_list and self._policy.blocked:
                 continue
@@ -109,15 +109,17 @@ class FilterHistory:
             if has_unapproved_loss:
                 unsettled += self._find_exposed_routes(filter_id)
             # Forget a route without the filter, unless its loss is undecided or unapproved.
-            marks_to_forget = self._routes.collect_uncovered_marks(
+            hashes_to_forget = self._routes.collect_uncovered_hashes(
                 covered
-            ) - self._routes.collect_marks(unsettled)
-            earlier_marks = sorted(self._remembered_marks.get(filter_id, set()) - marks_to_forget)
-            marks = list(
-                dict.fromkeys((*self._routes.select_marks_to_remember(covered), *earlier_marks))
+            ) - self._routes.collect_hashes(unsettled)
+            earlier_hashes = sorted(
+                self._remembered_hashes.get(filter_id, set()) - hashes_to_forget
             )
-            if marks:
-                passed.append(PassedFilter(name, kind, tuple(sorted(marks[:_MOST_MARKS]))))
+            hashes = list(
+                dict.fromkeys((*self._routes.select_hashes_to_remember(covered), *earlier_hashes))
+            )
+            if hashes:
+                passed.append(PassedFilter(name, kind, tuple(sorted(hashes[:_MOST_HASHES]))))
         return replace(entry, passed=tuple(sorted(passed[:_MOST_FILTERS])))
 
     def _rank_by_importance(self, filter_id: FilterId) -> tuple[bool, bool, FilterId]:
@@ -140,21 +142,21 @@ class FilterHistory:
 
     def _find_vacated_routes(self, filter_id: FilterId) -> list[ProxyRoute]:
         """Return the routes that a remembered filter has left, with nothing in its place."""
-        marks = self._remembered_marks[filter_id]
+        hashes = self._remembered_hashes[filter_id]
         covered = self._routes_by_filter.get(filter_id, set())
         replaced = {
             route
-            for route in self._routes.find_vacated_routes(marks, covered)
+            for route in self._routes.find_vacated_routes(hashes, covered)
             if self._has_successor(route)
         }
-        return self._routes.find_vacated_routes(marks, covered | replaced)
+        return self._routes.find_vacated_routes(hashes, covered | replaced)
 
     def _has_successor(self, route: ProxyRoute) -> bool:
         """Say whether a route has a new filter that may stand in for one that has left."""
         for found in self._routes.filters[route]:
             filter_id = _make_filter_id(found)
-            earlier_marks = self._remembered_marks.get(filter_id, set())
-            is_new = earlier_marks.isdisjoint(self._routes.collect_marks([route]))
+            earlier_hashes = self._remembered_hashes.get(filter_id, set())
+            is_new = earlier_hashes.isdisjoint(self._routes.collect_hashes([route]))
             if is_new and self._is_followed(filter_id) and may_replace_login(found, self._before):
                 return True
         return False

@@ -73,14 +73,14 @@ class OptIns:
             policy: Whom Pangolin lets into the host.
             sources: The objects that ask for the host, and so need no approval.
             owners: The namespaces that own the host.
-            needing_own_opt_in: The `mark` of each object that does not opt in merely by being in an
-                owner's namespace.
+            needing_own_opt_in: The `source_hash` of each object that does not opt in merely by
+                being in an owner's namespace.
         """
         for served in virtual_host.served:
             if served.about in sources or only_redirects(served):
                 continue
             is_of_owner = served.about.namespace in owners
-            opts_in_by_namespace = is_of_owner and served.mark not in needing_own_opt_in
+            opts_in_by_namespace = is_of_owner and served.source_hash not in needing_own_opt_in
             if not self._opts_in(
                 served, virtual_host.proxy, policy, opts_in_by_namespace=opts_in_by_namespace
             ):
@@ -190,8 +190,8 @@ def make_exposed_item(
     )
 
 
-def find_marks_beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref]) -> set[str]:
-    """Return the `mark` of each served object with a path that the host's sources do not cover.
+def find_hashes_beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref]) -> set[str]:
+    """Return the `source_hash` of each served object with a path beyond the host's sources.
 
     If the source asks for `/blog`, another Ingress with `/admin` goes beyond it. A rule of an
     Ingress without `http` stands for the whole host. A default backend opts nothing in, and the
@@ -220,5 +220,5 @@ def find_marks_beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref
         if reach.find_gained_routes(
             opted_in, [PathRoute(match) for match in matches if match.path not in prefixes]
         ):
-            beyond.add(served.mark)
+            beyond.add(served.source_hash)
     return beyond

@@ -342,7 +342,7 @@ class SharedHostGuard:
         # owner's namespace is then not enough.
         needing_own_opt_in = set(before.sources if before else ())
         if is_new:
-            needing_own_opt_in |= opt_ins.find_marks_beyond_sources(virtual_host, sources)
+            needing_own_opt_in |= opt_ins.find_hashes_beyond_sources(virtual_host, sources)
         not_opted_in = self._opt_ins.find_missing(
             virtual_host,
             policy,
@@ -513,26 +513,26 @@ class SharedHostGuard:
         present += map(ExposedItem.of_filter, virtual_host.find_unknown_filters(OPEN))
         return tuple(sorted(select_kept_tokens(approved, present, is_held=resource.kept)))
 
-    def _make_backend_marks(
+    def _make_backend_hashes(
         self, resource: Resource, virtual_host: VirtualHost, before: ProxyEntry | None
     ) -> tuple[str, ...]:
-        """Return the marks of a host's backends.
+        """Return the hashes of a host's backends.
 
         With them, pic recognises a second name of the host after its routes are gone. Every host
         needs them, because it may get a password in the dashboard before the next run.
         """
         sources = self._sources_by_host.get(resource.host, ())
-        marks = reached.compute_proxy_backend_marks(virtual_host, sources, self._request.snapshot)
+        hashes = reached.compute_proxy_backend_hashes(virtual_host, sources, self._request.snapshot)
         if before and resource.kept:
-            marks.update(before.backends)
-        return tuple(sorted(marks))
+            hashes.update(before.backends)
+        return tuple(sorted(hashes))
 
     def _build_proxy_entry(self, resource: Resource, unapproved: Unapproved) -> ProxyEntry:
         """Return the routes and filters that the register must keep for a host.
 
         Those are the filters that visitors pass, the routes that strangers can reach (`public`),
         and the routes that have claimed the host (`sources`). A route is stored as a short hash,
-        its mark.
+        its hash.
         """
         virtual_host = unapproved.virtual_host
         entry = self._find_current_entry(resource)
@@ -542,7 +542,7 @@ class SharedHostGuard:
             route_filter.route.about for route_filter in unapproved.on_new_routes
         }
         public = {
-            served.mark
+            served.source_hash
             for served in virtual_host.served
             if served.about not in unapproved_new_routes
         }
@@ -559,14 +559,16 @@ class SharedHostGuard:
             sources.update(before.sources)
         elif before:
             sources.update(
-                served.mark for served in virtual_host.served if served.mark in before.sources
+                served.source_hash
+                for served in virtual_host.served
+                if served.source_hash in before.sources
             )
         # If the host is kept, or pic may not list some kinds, an earlier filter may still exist.
         keeps_filters = resource.kept or self._opt_ins.unlisted
         with_filters = bypasses.make_filter_entry(virtual_host, before if keeps_filters else None)
         return replace(
             with_filters,
-            backends=self._make_backend_marks(resource, virtual_host, before),
+            backends=self._make_backend_hashes(resource, virtual_host, before),
             public=tuple(sorted(public))
             if strangers.can_enter(self._compute_effective_policy(resource))
             else (),

@@ -54,7 +54,7 @@ class ServedObject:
         return f"{self.about.title} ({', '.join(self.paths)})"
 
     @cached_property
-    def mark(self) -> str:
+    def source_hash(self) -> str:
         """The short hash by which the register remembers the object."""
         return hash_source(self.about)
 
