@@ -46,6 +46,10 @@ REPETITIVE = ("test_pic_releases", "test_guard_ordinary_month", "test_widening")
 # The engine's tests take longest, so several workers begin with them. The short ones come last and
 # fill the time of the workers that end early.
 FIRST, LAST = ("engine", "toolchain"), MEASURED
+# These folders need more than the time limit of pyproject.toml. A fixture there may build the
+# toolchain or boot a node, and a weekly search is one test.
+LONG_RUNNING = ("browser", "cluster", "engine", "installed", "node", "runners", "toolchain")
+LONG_LIMIT_SECONDS = 3600
 # One worker runs the tests that share servers, so that no other has to start them.
 # Even an idle control plane takes a twentieth of a processor.
 TOGETHER = {
@@ -85,6 +89,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     for item in items:
         if not _is_measured(item):
             item.add_marker(pytest.mark.no_cover)
+        if _folder(item) in LONG_RUNNING:
+            item.add_marker(pytest.mark.timeout(LONG_LIMIT_SECONDS))
     if hasattr(config, "workerinput"):
         items.sort(key=_turn)
 
