@@ -1,7 +1,10 @@
-"""Reduces the annotations about a host's access to the short form that the register keeps.
+"""Reduces the annotations that decide who may visit a host to a short form for storage.
 
-A switch keeps its value, and any other annotation gets a hash of its parsed value. So a new
-spelling of the same value is no edit.
+pic stores that form in its register, the ConfigMaps that remember each host between runs. A later
+run compares it with the present annotations to see which of them someone has edited.
+
+An on/off annotation such as `sso` keeps its value, and any other annotation becomes a hash of its
+parsed value. So another spelling of the same value does not count as an edit.
 """
 
 from collections.abc import Iterable
@@ -23,7 +26,7 @@ PROVIDER = "sso-provider"
 
 
 def summarise(sources: Iterable[Ingress]) -> AccessAnnotations:
-    """Return the annotations about access of some Ingresses, routes and Gateways."""
+    """Return the short form of the annotations of each object, by a hash that names the object."""
     return {hash_source(source.about): _summarise_source(source) for source in sources}
 
 
@@ -46,10 +49,12 @@ def _summarise_source(source: Ingress) -> dict[str, str]:
 
 
 def _with_literal_rules(access: Access, source: Ingress) -> Access:
-    """Return a source's access with the commas and quotes that the paths of its rules have.
+    """Return an object's access settings, with commas and quotes left in the paths of its rules.
 
-    Releases up to 0.8.0 deployed and hashed those as part of a path. Another hash for the same
-    text would pass for an owner's edit, and approve the path that `allow path /api/*,` now opens.
+    Releases up to 0.8.0 read the comma in `allow path /api/*,` as part of the path, and stored a
+    hash of that path. pic's parser drops the comma, so the rule opens `/api/*`. If the hash dropped
+    the comma too, the unchanged annotation would look like an edit by its owner, and
+    `pic:autoApprove` could open that path without anyone having asked.
     """
     if not access.rules:
         return access

@@ -1,9 +1,11 @@
-"""Says which changes the digests of a run approve, and reports the digests that approve none.
+"""Says which changes the user has approved, and warns of approvals that match no change.
 
-pic holds a risky change back until a user puts its digest into the setting `pic:acknowledge`.
+pic holds a risky change back until a user puts its digest, a hash of exactly that change, into the
+setting `pic:acknowledge`.
 
-If two namespaces ask for one host, the host stays with its owner, and pic offers the other one a
-digest that moves the host. Planning accepts such a digest before the guard runs.
+If two namespaces ask for one host, the host stays with its owner, and pic offers the other
+namespace a digest that moves the host. Such an *offered move* is approved in an earlier step of
+planning, before this module runs.
 """
 
 from collections.abc import Sequence
@@ -27,7 +29,8 @@ class Approvals:
     Args:
         request: The input of planning.
         digests: Computes the digest of each change.
-        desired: Has the digests that earlier steps have used, for moves and further owners.
+        desired: Has the digests that earlier steps have used, to move a host or to let a further
+            namespace own it.
     """
 
     def __init__(self, request: PlanRequest, digests: Digests, desired: Desired) -> None:
@@ -45,11 +48,12 @@ class Approvals:
         """Return the changes that the user has approved, one by one or all at once.
 
         One hash of the digests of all `changes` approves them all. Digests in the formats of
-        earlier releases count too. Each digest that matches is marked as used.
+        earlier releases count too. Each digest that matches counts as used.
         """
         if not self._given:
             return []
-        # Planning has accepted the digests of these already, so no report has shown them as held.
+        # Planning has accepted the digests of the offered moves already, so no report has shown
+        # those moves as held.
         approved = [change for change in changes if self.is_offered_move(change)]
         others = [change for change in changes if not self.is_offered_move(change)]
         # Each change has one digest in each format: the current one, and those of earlier releases.
@@ -70,17 +74,19 @@ class Approvals:
     def is_offered_move(self, change: GuardedChange) -> bool:
         """Say whether a change is a move that the user has approved with its offered digest.
 
-        That digest does not cover a password, PIN or basic authentication from another namespace's
-        Secret. Such a change also has the verdict `MOVED`, but its own digest.
+        That digest does not approve a password, PIN or basic authentication from another
+        namespace's Secret. pic reports the use of such a Secret as `MOVED` too, but gives it its
+        own digest.
         """
         is_move = isinstance(change, kinds.OwnerChange | kinds.TunnelMove)
         return is_move and change.subject.id in self._approved_moves
 
     def approve_warnings(self, warnings: Sequence[kinds.ProxyExposure]) -> list[GuardedChange]:
-        """Return the warnings about a host's proxy that are approved, alone or for all hosts.
+        """Return the approved warnings about the ingress controller or Gateway behind a host.
 
-        Such a warning says what visitors reach already, so an approval only ends the warning. The
-        digests that earlier releases printed count too.
+        Such a warning says what visitors reach already, so an approval only ends the warning. A
+        digest approves one warning, or all warnings that have the same cause. The digests that
+        earlier releases printed count too.
         """
         if not self._given:
             return []
@@ -106,8 +112,9 @@ class Approvals:
         """Return the changes that a digest in the format of pic's first release approves.
 
         That release, the one before 0.1.0, had one digest for a whole run, `earlier_digest`. It
-        named the run's removals, moves and widenings of access. pic still accepts it, so that an
-        approval survives an upgrade. The result is empty unless the user has given that digest.
+        named the run's removals, moves and changes that let more visitors in. pic still accepts it,
+        so that an approval survives an upgrade. The result is empty unless the user has given that
+        digest.
         """
         if not self._unused:
             return []
@@ -121,8 +128,9 @@ class Approvals:
             Verdict.MOVED: {move.live.host for move in run.moved},
             Verdict.WEAKENED: {weakening.host for weakening in run.weakened},
         }
-        # That release had no register. A serial above 1 means that the register entry has changed
-        # since the upgrade, so a digest from before the upgrade cannot have covered the change.
+        # That release had no register, the ConfigMaps in which pic remembers each host and DNS
+        # record. An entry there has a serial that rises when the entry changes. A serial above 1
+        # means a change since the upgrade, which a digest from before the upgrade cannot cover.
         unchanged = [change for change in changes if change.subject.entry.serial <= 1]
         approved = [
             change
@@ -138,11 +146,12 @@ class Approvals:
         return approved
 
     def report_unused(self, judged: Plan, notices: NoticeLog) -> None:
-        """Warn of each digest that approves no change, and is not that of the whole run."""
-        # A digest may belong to a change in a target that was not read.
+        """Warn of each given digest that matches neither a change nor the run as a whole."""
+        # If Pangolin or Pi-hole was not read, a digest may belong to a change that this run misses.
         if not self._unused or self._request.snapshot.unread:
             return
-        # The digest of a whole run, in today's format or that before 0.3.0, lifts a refusal.
+        # If pic refuses a whole run, the digest of that run lifts the refusal. So that digest is
+        # not reported, whether it has the current format or the one before 0.3.0.
         run = self._compute_run_changes(judged)
         for digest in sorted(self._unused - {run.digest, run.earlier_digest}):
             message = (

@@ -1,6 +1,7 @@
-"""Defines what the guard knows of a hold only once it has built the run's declarations.
+"""Defines the facts about a held change that are known only once the rest of the plan is made.
 
-These facts change the wording of a hold, but no decision and no digest.
+A held change is one that waits for a user's approval. These facts change the message about it. They
+change no decision, and not the digest, which is the hash with which the user approves.
 """
 
 from dataclasses import dataclass
@@ -10,18 +11,26 @@ from pic.planning.ownership.next_register import WithheldFor
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HoldCircumstances:
-    """The state of a subject while one of its changes is held, and the advice that applies.
+    """The state of a host or DNS record while a change of it is held, and the advice that applies.
 
     Attributes:
-        is_declared: Whether the run declares the subject.
+        is_declared: Whether the run declares the host or record to Pulumi, so that it exists after
+            the run.
         withheld_for: Why the host is blocked or unpublished meanwhile; None if it is neither.
-        needs_joint_approval: Whether the user has given its digest, but another change stops it.
-        ends_in_list_block: Whether only the hold spares the host a block for an address list.
-        admits_nobody: Whether the denials from the dashboard leave no way in meanwhile.
-        new_names: For a closed host, the waiting names to which it may have been renamed.
-        may_be_rename: Whether the host is such a name.
-        is_auto_approval_on: Whether `pic:autoApprove` is set, and so has passed the change over.
-        passes_with_empty_rules: Whether `rules: "[]"` would end the holds of the host.
+        needs_joint_approval: Whether the user has given the change's digest, but the change cannot
+            be deployed without another held change of the host.
+        ends_in_list_block: Whether pic would block the host after an approval, because its new
+            access would let visitors past an address allow list of its ingress controller or
+            Gateway.
+        admits_nobody: Whether the `deny` rules from Pangolin's dashboard refuse every visitor
+            meanwhile.
+        new_names: For a host that pic has blocked instead of deleting it, the waiting new hosts to
+            which it may have been renamed.
+        may_be_rename: Whether this host is among the `new_names` of another host.
+        is_auto_approval_on: Whether `pic:autoApprove` is set, so that the message must say why that
+            setting has not approved the change.
+        passes_with_empty_rules: Whether the host would need no approval if its owner wrote
+            `rules: "[]"` instead of deleting that annotation.
     """
 
     is_declared: bool

@@ -1,7 +1,8 @@
-"""Makes the values that a report shows before and after a held change.
+"""Makes the old and the new value that a report shows for a change that waits for an approval.
 
-They are formats, and not messages: a deployment accepts an approval from a pull request only if its
-comment has the same cells (`pic.forge.offer`).
+These table cells are a data format, and cannot be reworded like messages. A deployment accepts an
+approval from a pull request only if it computes the same cells as pic's comment on that pull
+request shows (`pic.forge.offer`).
 """
 
 from collections.abc import Sequence
@@ -15,12 +16,20 @@ from pic.planning.hosts import protections
 
 
 def format_old_and_new(change: kinds.GuardedChange) -> tuple[str, str]:
-    """Return the values of the digest, but with the reports' stricter view of what is public."""
+    """Return the old and the new value of a change, as a report shows them.
+
+    They are the values that the change's approval hash covers, except that a report calls more
+    hosts public, such as one whose rules admit whole countries.
+    """
     return hashed_values.format_values(change, protections.describe_policy)
 
 
 def format_member_lists(change: kinds.GuardedChange) -> tuple[str, ...]:
-    """Return the old and the new lists, such as `roles: Devs`; nothing if they do not say all."""
+    """Return the old and the new roles, users, email addresses or rules, such as `roles: Devs`.
+
+    The result is empty if such lists do not describe the whole change, or if pic could not read an
+    old list.
+    """
     if not isinstance(change, kinds.WiderAccess | kinds.VisibilityChange):
         return ()
     before, after = change.subject.approved, change.access.wanted
@@ -38,8 +47,9 @@ def format_member_lists(change: kinds.GuardedChange) -> tuple[str, ...]:
 
 
 def _format_rule_sides(found: Sequence[Widening]) -> tuple[str, ...]:
-    """Return the added and removed rules, as before and as after; nothing for any other edit."""
-    # A run may narrow the whole list between a review and its approval, but not these rules.
+    """Return the added and removed rules as an old and a new cell; nothing for any other edit."""
+    # The cells name only these rules, and not the whole list. A run between the review and its
+    # approval may make the list stricter, and cells with the whole list would then stop matching.
     after = []
     for widening in found:
         match widening.edit:

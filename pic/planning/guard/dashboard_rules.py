@@ -1,8 +1,13 @@
-"""Keeps a list of rules from Pangolin's dashboard whole while its denials are held. No I/O.
+"""Keeps a list of rules from Pangolin's dashboard whole while a change to it is held. No I/O.
 
-A host's approved rules are pic's own with the dashboard's denials, and digests are measured from
-those. But to deploy them would delete each `allow` and `pass` that goes with the denials, and so
-lock out visitors whom both lists admit.
+Suppose that pic manages the rules of wiki.example.com, and someone adds two in the dashboard: a
+`pass` for the office's addresses, and a `deny` for everyone else. Writing the annotation's list
+again would drop the `deny`, so pic holds that change until a user approves it.
+
+The host's approved rules are pic's own plus the dashboard's `deny` rules, and the hash that
+approves the change is computed from those. But deploying them would delete the `pass`, or an
+`allow` in its place, and lock out the office, which both lists admit. So the run declares the live
+list, the one that Pangolin has, unchanged.
 """
 
 from dataclasses import replace
@@ -22,7 +27,11 @@ from pic.planning.hosts import effective_access
 def keep_whole_lists(
     builder: PlanBuilder, hosts: HostSubjects, desired: Desired, held_hosts: set[str]
 ) -> None:
-    """Declare the live rules of each waiting host that the dashboard has only made stricter."""
+    """Declare the live rules of each waiting host that the dashboard has only made stricter.
+
+    A host waits if it has a held change, or is `kept` as it is, for example because its Ingress has
+    an error. pic's own rules go into `displaced_rules`, so that later runs still know them.
+    """
     for name, resource in list(builder.resources.items()):
         if not (resource.spec.access.rules and (resource.kept or name in held_hosts)):
             continue
@@ -33,7 +42,13 @@ def keep_whole_lists(
 
 
 def review_narrowed_hosts(builder: PlanBuilder, hosts: HostSubjects) -> None:
-    """Give up each kept list that narrowing has replaced, or whose `allow` skips a first login."""
+    """Stop keeping a dashboard's list where the run's new restrictions conflict with it.
+
+    After `keep_whole_lists`, the run narrows each waiting host: it deploys the edits that only keep
+    visitors out. If that has replaced the list, the replacement stays. If it has given the host its
+    first login, an `allow` from the dashboard could skip that login. The host then gets pic's own
+    rules plus the dashboard's `deny` rules.
+    """
     for name, own_rules in list(builder.displaced_rules.items()):
         host = hosts.find_live(name)
         if host is None or host.live is None:
@@ -47,7 +62,7 @@ def review_narrowed_hosts(builder: PlanBuilder, hosts: HostSubjects) -> None:
 
 
 def admits_nobody_meanwhile(held: GuardedChange, builder: PlanBuilder) -> bool:
-    """Say whether the dashboard's denials leave no way into a host while its rules are held."""
+    """Say whether the dashboard's `deny` rules refuse everyone while a host's rules are held."""
     declared = builder.resources.get(held.subject.id)
     if declared is None or Part.RULES not in kinds.get_held_parts(held):
         return False
@@ -59,7 +74,7 @@ def admits_nobody_meanwhile(held: GuardedChange, builder: PlanBuilder) -> bool:
 def _keeps_live_rules(
     host: HostSubject, live: LiveResource, resource: Resource, desired: Desired
 ) -> bool:
-    """Say whether only a stricter list from the dashboard keeps a host from its written rules."""
+    """Say whether a host's annotated rules wait only because the dashboard's list is stricter."""
     declared = effective_access.compute_policy_after(resource, live)
     if not effective_access.has_stricter_live_rules(host.entry, live, declared):
         return False
@@ -67,7 +82,7 @@ def _keeps_live_rules(
         return False
     requested = desired.requested_access.get(live.key)
     if requested and requested.policy.rules == declared.rules:
-        return False  # The annotation has taken the dashboard's rules over.
+        return False  # The annotation asks for these very rules.
     if resource.kept or host.planned is None:
         return True
     # An annotation that lets more visitors in would be held even without the dashboard.

@@ -1,10 +1,15 @@
-"""Holds the deletion of a resource with settings that pic cannot make again.
+"""Holds back the deletion of a Pangolin resource with settings that pic cannot make again.
 
-Such a host is closed in place of being deleted: pic blocks it, and holds the change as `removed`.
-Its entry in the register stays as it was, so the host opens again as soon as a source of its
-namespace can be deployed. A removal that is held for another cause stays online, and its hold
-names the loss. `pic.planning.ownership.hand_made` says which settings count, such as a password
-that someone has set in Pangolin's dashboard.
+Suppose that someone has set a password for wiki.example.com in Pangolin's dashboard, and then the
+Ingress is deleted by mistake. Deleting the resource would lose the password for good. So pic
+*closes* the host instead: it blocks the host, and holds the change as `removed` until a user
+approves it. `pic.planning.ownership.hand_made` says which settings count.
+
+The register, the ConfigMaps in which pic remembers each host, keeps the host's owner and access. So
+the host opens again as soon as a source (an Ingress or a route) of its namespace can be deployed.
+
+A host whose removal is held for another cause, such as the limit on removals, stays online. The
+message about that removal names the settings that an approval would lose.
 """
 
 from collections import defaultdict
@@ -30,13 +35,13 @@ from pic.planning.ownership.plan_request import PlanRequest
 
 
 class Deletions:
-    """Examines each resource that the guard would otherwise let a run delete.
+    """Examines each resource that a run would otherwise delete, to find what would be lost.
 
     Attributes:
         at_stake: The hosts whose settings a run must read in full, to know what a deletion loses.
         changes: The changes that need an approval, with the deletions among them.
-        closing: The hosts that are open and get closed in place of their removal, each with the
-            version of its entry in the register.
+        closing: The hosts that are not closed yet, and that this run closes instead of removing
+            them. Each has the version of its register entry, made of start time and serial.
     """
 
     def __init__(
@@ -68,7 +73,11 @@ class Deletions:
     def update_moves(
         self, held: Sequence[GuardedChange], approved: Sequence[GuardedChange]
     ) -> list[GuardedChange]:
-        """Return the held changes, with the move of each deleted host as that of a free name."""
+        """Return the held changes, adjusted for the hosts whose deletion the user has approved.
+
+        Another namespace may ask for such a host. This run deletes the old resource, so the held
+        move is computed again as that of a name without a resource.
+        """
         removed = {host.id for host in self._verdicts.removed}
         deleted = removed & collect_subject_ids(change for change in approved if change.loss)
         updated = [change for change in held if change.subject.id not in deleted]
@@ -80,8 +89,9 @@ class Deletions:
         return updated
 
     def _with_inheritance(self, change: GuardedChange) -> GuardedChange:
-        """Return the move of a given-up host, with the settings that the new owner inherits.
+        """Return a move with the dashboard's settings that the new namespace would inherit.
 
+        This applies to a host that is given up, which means that its owner no longer asks for it.
         Any other change is returned as it is.
         """
         host = change.subject
@@ -95,10 +105,11 @@ class Deletions:
     def _judge_removal(
         self, host: HostSubject, changes: list[GuardedChange]
     ) -> list[GuardedChange]:
-        """Return the changes to hold for a host that no source keeps, given its changes so far.
+        """Return the changes to hold for a host that would be removed, given its changes so far.
 
-        If the removal would pass, but would lose something, its deletion is held. A move to
-        another namespace is offered beside it, unless that needs a new resource anyway.
+        If no other check holds the removal, but it would lose settings, the deletion is held. If
+        another namespace asks for the host, the user can approve that move instead, which keeps the
+        settings. That choice is left out if the move needs a new resource anyway.
         """
         if any(change.verdict in REMOVALS for change in changes):
             loss = self._assess_loss(host)
@@ -148,8 +159,8 @@ class Deletions:
             return [
                 replace(change, loss=loss, ignores_limit=True) for change in changes + within_limit
             ]
-        # One approval covers all changes of the host. The entry of a closed host stays as it is, so
-        # it could not keep the approval of only some.
+        # One approval covers all changes of the host. The register entry of a closed host stays as
+        # it is, so it could not record that only some of the changes are approved.
         is_refused = self._is_closing_refused(host)
         return [
             kinds.PrivateReplacement(
@@ -160,7 +171,8 @@ class Deletions:
     def _assess_loss(self, host: HostSubject) -> HandMadeLoss | None:
         """Return the loss that a host's deletion would cause, and add the host to `at_stake`."""
         live = host.live
-        # pic sees no dashboard behind an operator's object, and a port has nothing that counts.
+        # pic cannot see the dashboard's settings if it deploys through the Kubernetes operator. A
+        # TCP or UDP port has no settings that count.
         if live is None or not live.is_observed or live.port:
             return None
         self.at_stake.add(host.id)
@@ -170,12 +182,12 @@ class Deletions:
         return HandMadeLoss(settings=settings, read_failure=live.read_failure or None)
 
     def _is_closing_refused(self, host: HostSubject) -> bool:
-        """Say whether a host stays open, because a run that would remove every host closes none."""
+        """Say whether a host stays open because pic refuses a run that would remove every host."""
         return self._verdicts.nothing_survives and not host.is_closed
 
 
 def _is_replaced(host: HostSubject) -> bool:
-    """Say whether a live host turns private or public, for which Pangolin needs a new resource."""
+    """Say whether a host turns private (VPN only) or public, which needs a new resource."""
     if host.live is None or host.planned is None:
         return False
     return effective_access.is_replaced(host.planned, host.live)
@@ -190,7 +202,7 @@ def close_hosts(
 ) -> None:
     """Block the hosts whose deletion is held, and the closed ones that no source can open.
 
-    A refused run closes no further host.
+    If pic refuses the run as a whole (`protects_only`), only hosts that are closed already stay so.
     """
     to_close: dict[str, HostSubject] = {}
     for name in hosts.closed:
@@ -216,15 +228,15 @@ def _make_blocking_hold(live: LiveResource) -> Hold:
 
 
 def _make_closed_entry(host: HostSubject, now: str, verdicts: Verdicts) -> HostEntry:
-    """Return the entry of a closed host: the one that it had, with the time of its closing."""
-    # The protection from the dashboard must be remembered if someone deletes the resource there.
-    # The entry takes a block from outside pic as pic's own, so that lifting it needs an approval.
+    """Return a closed host's register entry: the one that it had, with the time of its closing."""
+    # The entry records the protection from the dashboard, in case someone deletes the resource
+    # there. It records a block from outside pic as pic's own, so that lifting it needs an approval.
     entry = replace(host.entry, block_access=host.approved.blocked)
     entry = with_protection_by_others(entry, host.approved)
     entry = replace(entry, gone="", spec_hash=serialise.UNSETTLED, reopened=False)
     if entry.closed:
         return entry
-    # A host that only changes its visibility has never counted towards the limit on removals.
+    # A host that only turns private does not count towards the limit on removals.
     is_exempt = host.planned is not None or verdicts.is_exempt(host)
     # Only removals by `GoneBy.PIC` count towards that limit.
     return replace(entry, closed=now, gone_by=GoneBy.OWNER if is_exempt else GoneBy.PIC)

@@ -1,13 +1,18 @@
 """Makes the digest of a change: the hash with which a user approves exactly that change.
 
-A digest covers the subject, the verdict, the old and new `hashed_values`, and the result: the
-namespace, the whole access, and the routes of a shared host. It also covers the serial of the
-subject's entry in the register. An approval raises that serial, so a digest works once. It covers
-nothing of another host. Apart from the loss that a held deletion names, it covers nothing that the
-review of a pull request cannot know.
+A digest covers the subject (a host or a DNS record), the verdict (the kind of change), the old and
+new `hashed_values`, and the result: the namespace, all access settings, and the routes of a shared
+host. So a digest does not approve a result that differs from the one that the user has seen.
 
-A warning about a route that visitors can already reach at a host's proxy has a digest too, whose
-approval only ends the warning.
+A digest also covers the serial of the subject's entry in the register, the ConfigMaps in which pic
+remembers each subject. An approval raises that serial, so a digest works once.
+
+A digest covers nothing of another host. The review of a pull request must compute the same digest
+as the deployment, so a digest covers only what the review can know. The one exception is the list
+of settings from Pangolin's dashboard that a deletion would lose.
+
+A host may lead to a proxy, which is an ingress controller or a Gateway. A warning about a route
+that visitors can already reach there has a digest too, whose approval only ends the warning.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping
@@ -73,12 +78,15 @@ class Digests:
     def _list_result(self, change: GuardedChange, difference: tuple[str, str]) -> list[object]:
         """Return the values that name the result of a change, given its old and its new value."""
         subject = change.subject
-        # A new resource replaces a closed host that is still planned, so the digest must cover it.
+        # pic blocks a host instead of deleting it if settings from the dashboard would be lost. If
+        # the host is still planned, for example as a private one, a new resource replaces the old
+        # one. The digest must then cover the new resource.
         is_replaced = isinstance(change, kinds.ClosingDeletion) and subject.planned is not None
         if change.verdict not in REMOVALS or is_replaced:
             return [difference, self._list_planned_values(subject)]
-        # A block may reach the host while its removal is held, so access does not count. A live
-        # host is identified by its uid, and a DNS record by its address, which is its old value.
+        # pic may block the host while its removal is held, which must not change the digest. So the
+        # access settings are left out. A host in Pangolin is identified by its uid, and a DNS
+        # record by its address, which is its old value.
         live = subject.live
         return [subject.namespace, live.uid if isinstance(live, LiveResource) else difference[0]]
 
@@ -87,8 +95,9 @@ class Digests:
     ) -> dict[str, list[kinds.ProxyExposure]]:
         """Return the groups of warnings that have the same cause, by the digest of each group.
 
-        If one filter of Traefik causes warnings for ten hosts, one digest approves all ten. A
-        warning that shares its cause with no other is left out.
+        If one filter of Traefik, such as an external authentication check, causes warnings for ten
+        hosts, one digest approves all ten. A warning that shares its cause with no other is left
+        out.
         """
         by_cause: dict[frozenset[str], list[kinds.ProxyExposure]] = {}
         for warning in warnings:

@@ -1,7 +1,8 @@
 """Chooses the facts of a change that the digests of earlier releases covered.
 
-pic still accepts those digests, so that an approval survives an upgrade. Their texts and recipes
-are in `pic.model.earlier_digests`. A new kind of change needs nothing here.
+A digest is the hash with which a user approves one risky change. pic still accepts the digests of
+earlier releases, so that an approval survives an upgrade. `pic.model.earlier_digests` has their
+texts, and says which values each release hashed. A new kind of change needs nothing here.
 """
 
 from collections.abc import Sequence
@@ -28,7 +29,8 @@ def format_difference_0_3(change: GuardedChange) -> tuple[str, str]:
 def format_difference_0_2(change: GuardedChange) -> tuple[str, str]:
     """Return the old and the new value that the second release of 0.2.0 hashed.
 
-    They name only the access that pic itself sets, and no tenants or tunnels.
+    The values name only the access settings that pic itself sets. They name neither tunnels nor the
+    namespaces that own a host behind a Gateway.
     """
     subject = change.subject
     if change.verdict in kinds.REMOVALS and isinstance(subject, HostSubject):
@@ -50,7 +52,8 @@ def format_difference_0_2(change: GuardedChange) -> tuple[str, str]:
         case kinds.BackendChange():
             return moves.describe_backends(change.old), moves.describe_backends(change.new)
         case kinds.ExposedRoutes(unapproved=unapproved):
-            # That release asked for no approval of an external check or an unread proxy.
+            # That release asked for no approval of an external authentication check, or of an
+            # ingress controller or Gateway that pic could not read. So its digests leave those out.
             unverified = {
                 found.token for found in unapproved.virtual_host.find_unverified_filters(OPEN)
             }
@@ -64,7 +67,8 @@ def format_difference_0_2(change: GuardedChange) -> tuple[str, str]:
 def format_difference_0_1(change: GuardedChange) -> tuple[str, str]:
     """Return the old and the new value that 0.1.0 and the first release of 0.2.0 hashed.
 
-    They measured a widening from the access before the run, without the run's own restrictions.
+    To find who may newly get in (the widenings), those releases compared the wanted access with the
+    access before the run. They did not first apply the restrictions that the run deploys anyway.
     """
     if not isinstance(change, kinds.AccessChange):
         return format_difference_0_2(change)

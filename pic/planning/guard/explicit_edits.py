@@ -1,9 +1,18 @@
-"""Decides which widenings an edited annotation asks for, so that `pic:autoApprove` deploys them.
+"""Decides which changes of access are clearly intended, so that `pic:autoApprove` deploys them.
 
-The register has the annotations with which each host's access was last deployed. A widening is
-explicit if an owner's Ingress or route has since added, changed or restored the annotation that
-asks for it, and nothing else may have caused it. So is the arrival of an invited member. Any other
-widening gets an objection, which its hold shows. docs/approvals.md has the table.
+A *widening* is a change that may let someone new into a host. pic holds it back until a user
+approves it, unless the settings let it pass. `pic:autoApprove` lets the *explicit* ones pass. For
+example, changing `sso` from "true" to "false" is explicit. Deleting the annotation is not, because
+a bad merge can do that too.
+
+The register, the ConfigMaps in which pic remembers each host, has the *baseline*: the annotations
+with which the host's access was last deployed. A widening is explicit if a source (an Ingress or a
+route) of a namespace that owns the host has since added, changed or restored the annotation that
+asks for it, and nothing else may have caused it. It is also explicit if a role or user appears in
+Pangolin whom the owner has *invited*, by listing the name before it existed.
+
+Any other widening gets an *objection*, the reason that pic shows for not approving it
+automatically. docs/approvals.md has the table.
 """
 
 from collections.abc import Collection, Mapping, Sequence
@@ -59,10 +68,17 @@ _RULES = PASSING[Part.RULES]
 
 @dataclass(frozen=True, slots=True)
 class _Edit:
-    """The annotations of one source, as last deployed and now. `old` is None for a new source.
+    """The annotations of one source or Gateway, as last deployed and as they are.
 
-    `revoked` names the annotations whose old value a run has since taken from the host.
-    `standings` has the members whose names were unknown in the last deployment.
+    Attributes:
+        old: The annotations in the baseline; None if the source is new to the host.
+        new: The present annotations; empty if the source is gone.
+        is_by_owner: Whether it is a present source in a namespace that owns the host. That is false
+            for a Gateway, and for a guest, which is a namespace that only adds a route to the host.
+        revoked: The annotations whose old value a run has since taken from the host, while other
+            changes waited. Restoring such a value counts as an edit, although it equals `old`.
+        standings: The roles and users whose names Pangolin did not know in the last deployment,
+            each with whether it was invited.
     """
 
     old: Mapping[str, str] | None
@@ -84,7 +100,11 @@ class _Edit:
         return self
 
     def switches_off(self, name: str) -> bool:
-        """Say whether an annotation has become false. A new source may have had that for long."""
+        """Say whether an annotation has become false.
+
+        A source that is new to the host does not count, since it may have had that value long
+        before it joined the host.
+        """
         return (
             self.old is not None
             and self.old.get(name) != SWITCH_OFF
@@ -92,12 +112,16 @@ class _Edit:
         )
 
     def deletes(self, name: str) -> bool:
-        """Say whether an annotation has gone that was not switched off."""
+        """Say whether an annotation is deleted, unless its old value was false anyway."""
         return (self.old or {}).get(name, SWITCH_OFF) != SWITCH_OFF and name not in self.new
 
     @property
     def may_widen_by_accident(self) -> bool:
-        """Whether a protecting annotation has gone, or a Gateway or a guest has changed any."""
+        """Whether this edit may have caused a widening that nobody intended.
+
+        That is so if an annotation that was not false has gone, alone or with its source. For a
+        Gateway or a guest, any change of the annotations counts.
+        """
         old = self.old or {}
         if self.is_by_owner or not self.new:
             return any(map(self.deletes, old))
@@ -118,7 +142,11 @@ class _Edit:
         return widening.part in PASSING and self._asks_for_way_in(widening)
 
     def _asks_for_way_in(self, widening: Widening) -> bool:
-        """Say whether the widening's annotation is edited, unless its name's standing decides."""
+        """Say whether the annotation for a widening's part, such as `sso-users`, is edited.
+
+        For a role or user whose name was unknown in the last deployment, only an invitation counts.
+        Any other such name may be that of someone who has left, and belong to a new person.
+        """
         member = widening.edit.member if isinstance(widening.edit, WayInAdded) else None
         if member and (widening.part, member) in self.standings:
             return self.standings[widening.part, member] is Standing.INVITED
@@ -129,7 +157,8 @@ class ExplicitEdits:
     """Compares the annotations of a plan's hosts with the annotations in the register.
 
     Args:
-        proxies: Knows the hosts that lead to a proxy; None in a stack without such hosts.
+        proxies: Knows the hosts that lead to an ingress controller or a Gateway; None in a stack
+            without such hosts.
     """
 
     def __init__(
@@ -145,7 +174,8 @@ class ExplicitEdits:
         self._proxies = proxies
         self._invitations = Invitations(request)
         self._losing_filters = proxies.losing_filters if proxies else set()
-        # Unlike the sources of claims, these lack the annotations that a route inherits.
+        # These sources have only their own annotations. The copies that ask for hosts in planning
+        # also have the annotations that a route inherits.
         self._sources = backends.with_protections(request.snapshot).index_sources()
         self._gateways = {
             str(gateway.source.about): gateway.source
@@ -169,7 +199,11 @@ class ExplicitEdits:
         return [replace(change, objection=objections[change.subject.id]) for change in widenings]
 
     def select_passing_with_empty_rules(self, held: Sequence[GuardedChange]) -> set[GuardedChange]:
-        """Return the held changes of rules for which `rules: "[]"` would end the host's holds."""
+        """Return the held changes of rules that would pass if the owner wrote `rules: "[]"`.
+
+        Deleting the annotation `rules` is not explicit, but emptying it is. The message gives that
+        advice only if the host would then need no approval at all.
+        """
         needing_digest = collect_subject_ids(
             change
             for change in held
@@ -191,7 +225,9 @@ class ExplicitEdits:
     def _would_deploy_empty_rules(self, name: str) -> bool:
         """Say whether all widenings of a host are explicit once its deleted rules are `[]`."""
         planned = self._hosts.planned[name]
-        # A private host cannot have the annotation, and a bypassed address list ends in a block.
+        # A private (VPN only) host cannot have the annotation. A host in `list_blocks` would let
+        # visitors past an address allow list of its ingress controller or Gateway, so pic would
+        # block it instead of opening it.
         if planned.kept or planned.spec.access.private or name in self._desired.list_blocks:
             return False
         return self._find_objection(name, with_empty_rules=True) is None
@@ -223,7 +259,7 @@ class ExplicitEdits:
     def _find_obstacle(
         self, host: HostSubject, planned: Resource, live: LiveResource
     ) -> Objection | None:
-        """Return why no edit of a host's annotations counts now; None if one may."""
+        """Return why no edit of a host's annotations can be explicit in this run; else None."""
         if host.id in self._losing_filters:
             return PlainObjection.LOSES_FILTER
         if live.read_failure:
@@ -239,7 +275,7 @@ class ExplicitEdits:
     def _find_wish(
         self, planned: Resource, wanted: AccessPolicy, edits: Sequence[_Edit]
     ) -> Objection | None:
-        """Return what else asks to protect a host that would lose its login; None for nothing."""
+        """Return an objection if a host would lose its login, but still asks for protection."""
         return protection_wishes.find_wish(
             planned,
             self._list_sources(planned.host),
@@ -251,8 +287,9 @@ class ExplicitEdits:
     def find_baseline(self, name: str) -> AccessAnnotations:
         """Return the annotations with which a host's access was last deployed.
 
-        The result is empty if no edit of them may count, as for a host that moves or returns. The
-        register then forgets them, so that the hold outlasts its cause.
+        The result is empty if no edit may count as explicit, as for a host that moves to another
+        namespace, or comes back after its removal. The register then forgets the annotations, so
+        the widening stays held in later runs too, when that cause is no longer visible.
         """
         host = self._hosts.known.get(name)
         if host is None or host.planned is None or host.live is None:
@@ -279,12 +316,17 @@ class ExplicitEdits:
         wanted = effective_access.compute_policy_after(planned, live)
         by_hand = hand_made.find_access(live, memory)
         if not host.is_confirmed and wanted.rules == live.policy.rules:
-            # A failed write has left pic's own rules in place, and the annotation has them again.
+            # A failed write has left pic's own rules in place, and the annotation asks for them
+            # again. They must not be mistaken for rules from the dashboard.
             by_hand = replace(by_hand, rules=())
         return _overrides_dashboard(host.approved, wanted, by_hand, login)
 
     def build_register_annotations(self, builder: PlanBuilder) -> dict[str, AccessAnnotations]:
-        """Return the annotations for the register, by host. They stay until they are deployed."""
+        """Return the baseline that the register stores for each host after this run.
+
+        A host keeps its old baseline until its present annotations are deployed in full. Otherwise
+        the next run would not see an edit that is still waiting.
+        """
         recorded = {}
         for name in builder.resources:
             sources = self._list_sources(name)
@@ -295,7 +337,7 @@ class ExplicitEdits:
         return recorded
 
     def _build_deployed_record(self, name: str, sources: Sequence[Ingress]) -> AccessAnnotations:
-        """Return the present annotations of a host, with notes on their unknown names."""
+        """Return a host's present annotations, with notes on roles and users that are unknown."""
         record = dict(access_annotations.summarise(sources))
         for source in sources:
             key = hash_source(source.about)
@@ -305,7 +347,11 @@ class ExplicitEdits:
         return record
 
     def _build_waiting_record(self, name: str, builder: PlanBuilder) -> AccessAnnotations:
-        """Return the old annotations of a held or kept host, with notes on what it has lost."""
+        """Return the old baseline of a host whose annotations are not deployed in full.
+
+        Even such a host loses the access that its sources stop granting. Notes in the result say
+        which annotations that concerns, so that restoring one counts as an edit (`rollbacks`).
+        """
         host = self._hosts.find_live(name)
         if host is None:
             return {}
@@ -318,14 +364,15 @@ class ExplicitEdits:
         withheld = builder.withheld.get(name)
         deployed = withheld.approved if withheld else builder.resources[name].spec.policy
         record = rollbacks.note_revocations(baseline, present, host.entry.declared, deployed)
-        # A refused run is taken for a mistake, so its hosts do not count as having left.
+        # If pic refuses a whole run, it assumes a mistake such as a wrong setting. So the hosts
+        # that such a run would remove are not noted as having lost their sources.
         if is_planned or self._request.protects_only:
             return record
         return rollbacks.note_departure(record)
 
     @cached_property
     def _sources_by_hash(self) -> Mapping[str, Ingress]:
-        """All Ingresses, routes and Gateways, by the key that the register has for them."""
+        """All Ingresses, routes and Gateways, by the hash under which the register has them."""
         sources = (*self._sources.values(), *self._gateways.values())
         return {hash_source(source.about): source for source in sources}
 
@@ -349,7 +396,7 @@ class ExplicitEdits:
         return bool(find_widenings(deployed, wanted))
 
     def _list_sources(self, name: str) -> list[Ingress]:
-        """Return a host's sources and their Gateways; empty unless pic could read all of them."""
+        """Return a host's sources and their Gateways; empty for a port, or if any has an error."""
         keys = self._desired.readable_sources.get(name)
         planned = self._hosts.planned.get(name)
         if not keys or planned is None or planned.port:
@@ -387,8 +434,9 @@ class ExplicitEdits:
 
 
 def _get_retried_annotations(host: HostSubject) -> AccessAnnotations:
-    """Return the annotations before an explicit edit that may not have arrived; else nothing."""
-    # pic writes the register first, so an edit that has failed to arrive must count again.
+    """Return the baseline before an explicit edit whose write may have failed; else nothing."""
+    # pic writes the register before it changes Pangolin. If that change fails, the baseline has the
+    # edit already, so the next run needs the earlier baseline to see the edit again.
     return {} if host.is_confirmed else host.entry.former_annotations
 
 
@@ -409,7 +457,8 @@ def _explain_missing_edit(widening: Widening, edits: Sequence[_Edit]) -> Objecti
             return PlainObjection.SSO_OFF_IS_NO_EDIT
         return PlainObjection.SSO_NOT_OFF
     if widening.part is Part.BLOCKED:
-        # A waiting host keeps its old record, which lacks a block that was set meanwhile.
+        # A host with a held change or an error keeps its old baseline. That baseline lacks a
+        # `block-access: "true"` that was set meanwhile, so the later "false" does not count.
         if any(edit.is_by_owner and edit.new.get(BLOCK) == SWITCH_OFF for edit in edits):
             return PlainObjection.BLOCK_OFF_IS_NO_EDIT
         return PlainObjection.BLOCK_NOT_OFF
@@ -427,7 +476,8 @@ def _overrides_dashboard(
         return False
     if set(by_hand.rules).difference(wanted.rules):
         return True
-    # An annotation replaces its list even during a hold, so only whom a hold would save counts.
+    # An annotation such as `sso-roles` replaces its list even while the host's widenings are held.
+    # So a role or user from the dashboard counts as lost only if holding would keep it.
     during_hold = restrict_policy(before, wanted)
     for part in (*MEMBERS, Part.EMAILS):
         saved = set(getattr(by_hand, part) or ()).intersection(getattr(during_hold, part) or ())

@@ -1,7 +1,11 @@
-"""Chooses the facts of each kind of change that its digest covers, and that the register stores.
+"""Chooses the facts of each kind of change that an approval of it covers.
 
-Every text comes from `pic.model.formats`, and none from `hold_texts`. A change to a result of this
-module voids the approvals that users have been given.
+A user approves a risky change with its digest, which is a hash of these facts. A host may lead to a
+proxy, which is an ingress controller or a Gateway. For a change there, this module also lists the
+*tokens*: short texts that pic stores with the host, so that later runs know what is approved.
+
+Every text comes from `pic.model.formats`, and none from `hold_texts`, so that rewording a message
+changes no digest. A change to a result of this module voids the digests that users have been given.
 """
 
 from collections.abc import Callable
@@ -97,7 +101,7 @@ def format_values(  # noqa: C901, PLR0911, PLR0912 - one flat case for each kind
 
 
 def list_proxy_tokens(change: GuardedChange) -> tuple[str, ...]:
-    """Return the tokens that the register stores once a change at a proxy is approved."""
+    """Return the tokens that pic stores once a change at a proxy is approved; else none."""
     match change:
         case kinds.ProxyDetour():
             return (formats.format_detour_token(make_digest(*format_difference(change))),)
@@ -120,7 +124,10 @@ def covers_proxy_tokens(change: GuardedChange) -> bool:
 
 
 def list_lost_settings(loss: kinds.HandMadeLoss) -> tuple[str, ...]:
-    """Return the losses that a digest covers. The text of a failure may differ from run to run."""
+    """Return the settings from Pangolin's dashboard that a digest names as given up.
+
+    A fixed text stands for a failure to read them, since the error may differ from run to run.
+    """
     if loss.read_failure:
         return (*loss.settings, formats.UNREAD_SETTINGS)
     return loss.settings

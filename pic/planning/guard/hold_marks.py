@@ -1,14 +1,19 @@
-"""Keeps a change held once a limit has held it, by a mark in the subject's register entry.
+"""Keeps a change waiting for its approval in later runs, once it has exceeded a limit.
 
-A limit counts the changes of one run. Without a mark, the approval of one change, or a few new
-hosts, would bring the others under the limit. A mark has the verdict and the setting of its limit,
-so that it ends when someone raises that setting.
+A limit such as `pic:maxRemovals` counts the changes of one run. Suppose that it allows five
+removals, and a run would remove six hosts, so that all six are held for an approval. Approving just
+one would bring the other five under the limit, and so could a few new hosts, where the limit is a
+share of all hosts.
+
+To prevent that, pic stores a *mark*, a note for later runs, in the entry of each such host or DNS
+record in its register (a set of ConfigMaps). The mark has the verdict, which is the kind of change,
+and the value of its limit. So the mark stops holding the change when someone raises that limit.
 
 The mark `MANY_LOGINS` is for the fixed limit of `pic:autoApprove` on hosts that lose their login.
 
-The mark `INFERRED` is for a host or record that pic knows only by its marker. Its owner is then a
-guess. Once pic has declared it, the register and the state have it, and would otherwise make that
-guess a fact.
+The mark `INFERRED` is for a host or record that pic recognises only by the identifier, label or
+comment that shows which stack has made it. Its owner is then a guess. Once a run has declared it,
+the register and Pulumi's state have it, and without the mark later runs would trust that guess.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -33,9 +38,9 @@ from pic.settings.parse import AutoApprove, Settings, Tenants
 
 
 def is_marked(change: GuardedChange, memory: Memory) -> bool:
-    """Say whether an earlier run held the same kind of change of this subject.
+    """Say whether an earlier run held the same kind of change of this host or DNS record.
 
-    Its mark keeps the change held even in a run that is within the limit, until someone raises the
+    The mark keeps the change held even in a run that is within the limit, until someone raises the
     limit.
     """
     name = change.subject.id
@@ -48,7 +53,7 @@ def is_marked(change: GuardedChange, memory: Memory) -> bool:
 
 
 def _still_holds(mark: EntryMark, current: LimitMark) -> bool:
-    """Say whether a mark is for the same verdict as `current`, and no number has grown since."""
+    """Say whether a mark has the verdict of `current`, and its limit has not been raised since."""
     if isinstance(mark, FlagMark) or mark.verdict is not current.verdict:
         return False
     return all(new <= old for old, new in zip(mark.numbers, current.numbers, strict=False))
@@ -63,8 +68,9 @@ def compute_next_marks(
 ) -> dict[str, tuple[EntryMark, ...]]:
     """Return the marks that hosts and DNS records have after a run, by host or record id.
 
-    Old marks stay until the subject is deployed as its sources ask. Each change that a limit holds
-    adds a mark, unless it only waits for earlier removals to leave `pic:removalWindow`.
+    Old marks stay until the host or record is deployed as its sources, such as Ingresses, ask. Each
+    change that a limit holds adds a mark, unless it only waits for earlier removals to leave
+    `pic:removalWindow`.
     """
     register = request.memory.register
     marks: dict[str, set[EntryMark]] = {}
@@ -88,7 +94,8 @@ def _leaves_mark(held: GuardedChange) -> bool:
     """Say whether a held change gets the mark of its verdict's limit."""
     if isinstance(held, kinds.RemovalOverLimit):
         return not held.passes_in_time
-    # No limit holds the deletion of a closed host, or a change at a proxy.
+    # These changes are held whatever the limits are: a deletion that would lose settings from
+    # Pangolin's dashboard, and a change at a host's ingress controller or Gateway.
     return not (isinstance(held, kinds.ClosingDeletion) or list_proxy_tokens(held))
 
 
@@ -99,9 +106,12 @@ def with_opt_outs(
     desired: Desired,
     memory: Memory,
 ) -> dict[str, tuple[EntryMark, ...]]:
-    """Return the marks, with `OPTED_OUT` where the recorded annotations may not show an opt-out.
+    """Return the marks, with `OPTED_OUT` for hosts whose `sso: "false"` pic could otherwise forget.
 
-    That is so during a hold, and while a login from the dashboard delays the default login.
+    `sso: "false"` opts a host out of `pic:defaultLogin`. The annotations that the register stores
+    usually show that, but they may be outdated or empty while a change of the host is held. The
+    mark also stays after the annotation has gone, while a login from Pangolin's dashboard delays
+    the default login.
     """
     completed = dict(marks)
     held_hosts = collect_subject_ids(held)
@@ -132,9 +142,9 @@ def _find_inferred_ids(
 ) -> Iterator[str]:
     """Yield the ids of the hosts and DNS records that get the mark `INFERRED`, anew in each run.
 
-    The run declares them without a source, which may still arrive, and pic knows them only by their
-    marker. An entry with the mark `AWAITED` is left out: it was copied from the old cluster, so its
-    owner is known.
+    The run declares them although no source asks for them, because their source may still arrive,
+    as in a rebuilt cluster. pic knows only that this stack has made them. An entry with the mark
+    `AWAITED` is left out: it was copied from the old cluster's register, so its owner is known.
     """
     without_source = (
         *(
@@ -152,7 +162,7 @@ def _find_inferred_ids(
 def _follows_sources(name: str, builder: PlanBuilder) -> bool:
     """Say whether a run declares a host or record as its sources ask, so old marks can end.
 
-    Sources are the Ingresses or routes that ask for it. `kept` means that it keeps its live form.
+    Sources are the Ingresses or routes that ask for it. `kept` means that it stays as it is.
     """
     declared = builder.resources.get(name) or builder.records.get(name)
     return declared is not None and not declared.kept
@@ -172,12 +182,13 @@ def _make_limit_mark(verdict: Verdict, settings: Settings) -> LimitMark | None:
             count = settings.max_moves
         case Verdict.WEAKENED:
             count = settings.max_weakened
-            # With a single tenant, widenings have the limit of removals by default.
+            # If one team has the whole cluster (`Tenants.ONE`), changes that let more visitors in
+            # have the limit of removals by default.
             if count is None and settings.tenants is Tenants.ONE:
                 return removal_limit
         case Verdict.OUTSIDE | Verdict.SHADOWING | Verdict.SHARED:
             return None
         case _:
             assert_never(verdict)
-    # A limit of 0 holds each change without a mark.
+    # A limit of 0 holds every change in every run, so no mark is needed.
     return LimitMark(verdict, count) if count else None

@@ -1,9 +1,15 @@
-"""Decides in which form a run declares a host or a DNS record while changes of it are held.
+"""Decides what a run deploys for a host or a DNS record while a change of it awaits approval.
 
-A hold stops only its own change: a held move keeps the namespace, a held retarget the backends, and
-a held widening the protection. `hosts.narrowing` then takes away what the sources no longer write.
-If pic cannot write the approved protection, that is no error: the host is withheld, by a block or,
-if it has no live resource, by not publishing it. Pulumi deletes every host that is not declared.
+Such a change is *held*. Pulumi deletes every host that a run does not declare, so pic cannot just
+skip the host. It declares the host without the held change instead. A held move keeps the
+namespace, a held retarget keeps the backends, and a held *widening*, a change that may let in
+someone new, keeps the protection. `hosts.narrowing` then takes away the access that the host's
+sources (its Ingresses or routes) no longer grant.
+
+Sometimes pic cannot write the protection that was last approved, such as a password whose Secret no
+source names any more. That is no error. The host is then *withheld*: it is blocked or, if it has no
+live resource (one that exists in Pangolin), is not published. The register, the ConfigMaps with an
+entry for each host, still remembers the approved protection for later runs.
 """
 
 from collections.abc import Sequence
@@ -61,7 +67,8 @@ class PlanBuilder:
         withheld: The form in which the register has to remember each withheld host, by host.
         untouched: The hosts and records whose entry in the register stays exactly as it is.
         closed: The entry of each host that is blocked in place of being deleted.
-        displaced_rules: pic's own rules of each host that keeps a list from the dashboard instead.
+        displaced_rules: pic's own rules for each host that keeps the rules from Pangolin's
+            dashboard in their place (`dashboard_rules`).
     """
 
     resources: dict[str, Resource]
@@ -94,8 +101,9 @@ class PlanBuilder:
         resource = self.resources[name]
         http = replace(resource.spec.http, block_access=True)
         blocked = replace(resource, spec=replace(resource.spec, http=http))
-        # A host whose move is held has its live form, and with it the block of the last run. The
-        # register keeps a block only if it is approved, or if the host's sources ask for it.
+        # While its move is held, a host is declared as it is live, so `access` may include the
+        # block that the last run has set here. The register must remember a block only if it is
+        # approved, or if the host's sources ask for it.
         if host and host.planned:
             is_asked_for = host.approved.blocked or host.planned.spec.policy.blocked
             access = replace(access, blocked=access.blocked and is_asked_for)
@@ -104,8 +112,9 @@ class PlanBuilder:
     def hold_changes(self, held_changes: Sequence[GuardedChange]) -> None:
         """Undo the held changes, so that the run does not deploy them."""
         by_host: dict[str, list[GuardedChange]] = {}
-        # A record that its owner has given up can have two held changes. The move drops the record,
-        # and the removal puts it back. So such moves must come first.
+        # If only another namespace still asks for a DNS record, the record can have two held
+        # changes. Holding the move drops the record, and holding the removal puts it back. So such
+        # moves must come first.
         for change in sorted(held_changes, key=lambda change: not kinds.is_given_up(change)):
             if isinstance(change.subject, HostSubject):
                 by_host.setdefault(change.subject.id, []).append(change)
@@ -129,10 +138,12 @@ class PlanBuilder:
         self.records[subject.id] = Record(subject.live.host, subject.live.ip, owners, kept=True)
 
     def block_unfinished_moves(self, hosts: HostSubjects, notices: NoticeLog) -> None:
-        """Block each kept host whose move to another namespace was interrupted, if it is unsafe.
+        """Block each host that an interrupted move to another namespace has left unsafe.
 
-        Such a host may have the backend of one namespace and the password of the other. It is
-        blocked if it has a credential or still leads to the old backend.
+        This concerns the `kept` hosts, which the run declares as they are instead of finishing the
+        move. Such a host may have the backend of one namespace and the password of the other. It is
+        blocked if it has a credential (a password, a PIN or basic authentication), or still leads
+        to the old backend.
         """
         kept_hosts = [
             resource for resource in self.resources.values() if resource.kept and not resource.port
@@ -174,9 +185,13 @@ def _make_block_without_credentials(
 def make_hold(changes: Sequence[GuardedChange]) -> Hold:
     """Return the form in which the run declares one host, given all its held changes.
 
-    If a removal or a move is held, the host stays as it is live. Nothing is declared for a new host
-    that takes the name of a server such as Pangolin (`SHADOWING`), for a host that its owner has
-    given up, or for a held take-over. Any other host gets the planned changes that are not held.
+    If a removal or a move is held, the host stays as it is live. Nothing is declared for:
+
+    - a new host that takes the name of a server such as Pangolin (`SHADOWING`);
+    - a host that only another namespace still asks for, unless its removal is held too;
+    - a held take-over of a resource that someone else has made.
+
+    Any other host gets the planned changes that are not held.
     """
     by_verdict = {
         change.verdict: change.subject
@@ -232,10 +247,12 @@ def _make_partial_hold(
     may_open = host.approved.blocked or (host.approved.has_login and not wanted.has_login)
     has_change_at_proxy = any(map(list_proxy_tokens, changes))
     if may_open and host.entry.proxy and has_change_at_proxy:
-        # The hold keeps the host at its old proxy, but the guard has judged only the routes at the
-        # planned one. So the host must not lose its block or login, and all of its access is held.
+        # The hold keeps the host at its old proxy (ingress controller or Gateway), but the guard
+        # has checked only the routes at the planned one. Without its block or login, the host could
+        # expose unchecked routes, so all of its access is held.
         held_parts = frozenset(Part)
-    # The held parts stay as they were approved, and all others follow the plan.
+    # The held parts of the access, such as the roles or the rules, stay as they were approved. All
+    # others follow the plan.
     allowed = wanted.with_parts_from(host.approved, held_parts)
     # A widening has `ignores_limit` if it ends protection that someone has set outside pic.
     if host.current is None and (
@@ -295,7 +312,8 @@ def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: b
     """
     kept = make_live_form(live)
     if resource.namespace == kept.namespace:
-        # A live resource in Pangolin has no owners, and the register would forget its source.
+        # A resource that is read from Pangolin does not name its sources (`owners`). They are taken
+        # from the plan, or the register would forget them.
         kept = replace(
             kept,
             owners=resource.owners,
@@ -341,12 +359,14 @@ def _make_widening_hold(
     declared = replace(resource, spec=spec)
     # This is the access that Pangolin would enforce once `declared` is written.
     in_force = effective_access.compute_policy_after(declared, live)
-    # `sso` may replace a whitelist without an approval, unless the host has a credential too. So
-    # the hold would end by itself in the next run if it dropped that credential.
+    # Replacing an email whitelist with `sso` needs no approval, unless the host has a credential
+    # too. If this run dropped that credential, the next run would find nothing to approve, and
+    # would deploy the held change.
     drops_credential = bool(policy.credentials.keys() - in_force.credentials.keys())
     ends_itself = drops_credential and not find_widenings_to_approve(in_force, wanted)
     can_be_written = policy.private == in_force.private and not find_widenings(allowed, in_force)
-    # Without a backend nobody gets in now, so a way in that only the register has must not open.
+    # A host without a resource or a backend lets nobody in. The hold must not put it online with a
+    # way in that the register remembers, but that the sources no longer ask for.
     serves_nobody = live is None or live.is_bare
     opens_from_memory = serves_nobody and bool(find_widenings(wanted, in_force))
     if can_be_written and not ends_itself and not opens_from_memory:
@@ -381,7 +401,8 @@ def _without_unwritable_credentials(
     if moves.is_move(host.entry, resource) or host.is_moving or host.entry.withheld:
         kept_by_pangolin = {}
     for credential, stamp in policy.credentials.items():
-        # The stamp differs if no source asks for this version of the Secret any more.
+        # A stamp names the version of the Secret that a credential came from. It differs from the
+        # wanted one if no source asks for that version any more.
         is_unwritable = bool(stamp) and stamp != wanted.credentials.get(credential)
         if is_unwritable and credential not in kept_by_pangolin:
             policy = policy.with_part(credential, None)

@@ -1,11 +1,17 @@
-"""Words each held change from its facts. No digest or decision of the guard depends on these texts.
+"""Writes the messages about held changes, which are those that wait for a user's approval.
 
-- `by_kind` leads from each kind of change to its function: in `access` for a lost login and other
-  widenings, in `owners`, `backends`, `removed` or `at_proxies`. `common` has what those share.
-- `held` adds the circumstances of the hold, and makes its `Held` and its notice.
+No decision depends on these texts, and neither does the hash with which a user approves a change.
+So they can be reworded freely.
 
-The old and the new value of a hold are formats, which `compared_cells` makes.
+- `by_kind` picks the function for each kind of change. Those functions are in `access` for changes
+  that let more visitors in, and in `owners`, `backends`, `removed` and `at_proxies`. `common` has
+  the phrases that they share.
+- `held` adds what becomes of the host meanwhile, and advice. It makes the `Held` that reports show,
+  and the notice for the host's owner.
 
-`is_deployed` says that the target has the host's block. `is_certain` is false for a review that
-cannot promise the hold.
+The old and the new value of a held change have a fixed format, so `compared_cells` makes them.
+
+Two flags choose between wordings. `is_deployed` says that the block which pic plans for the host is
+in force already. `is_certain` is false for the review of a pull request that cannot tell whether
+the deployment will hold the change.
 """

@@ -1,4 +1,11 @@
-"""Words the holds of a lost login, a lost block, and the other widenings in Pangolin."""
+"""Writes the messages about held changes that would let more visitors into a host.
+
+A held change waits for a user's approval. The ones here are a lost login, a lost block, and other
+*widenings* of access in Pangolin, such as a new role.
+
+Some concern a *second name*: docs.example.com would lead to the same application as
+wiki.example.com, but without the protection that wiki.example.com got in Pangolin's dashboard.
+"""
 
 from collections.abc import Sequence
 
@@ -37,12 +44,13 @@ def describe_lost_login_or_block(change: kinds.LostLoginOrBlock) -> HoldText:
 
 
 def _explain_lost_login_or_block(change: kinds.LostLoginOrBlock) -> str:
-    """Return which annotations the sources have dropped, or else that none asks for them."""
+    """Return which annotations an Ingress or route has dropped, or else that none asks for them."""
     host = change.subject
     planned = change.access.planned
     sources = change.access.sources
     if planned.kept and Part.BLOCKED not in change.parts and host.live and host.live.is_observed:
-        # A kept host is planned in its live form, so its Ingress may still ask for the login.
+        # A `kept` host is planned as Pangolin has it, for example because its Ingress has an error.
+        # That Ingress may still ask for the login, so the message must not blame it.
         return "the login was removed in Pangolin, and the host would be public without it"
     missing = _list_missing_annotations(change)
     if dropped := change_reasons.find_dropped_annotations(planned, sources, missing, host.entry):
@@ -82,7 +90,11 @@ def _list_missing_annotations(change: kinds.LostLoginOrBlock) -> list[str]:
 
 
 def _explain_lost_block_at_proxy(change: kinds.LostLoginOrBlock) -> str:
-    """Name both causes for which pic blocks a host behind a proxy."""
+    """Return why a host that leads to an ingress controller or a Gateway would lose its block.
+
+    The block may have come from the annotation `block-access`, or from an address allow list of
+    that controller or Gateway. So the text covers both causes.
+    """
     if change.has_unlisted_kinds:
         return (
             "pic sees no cause for the block any more, but an address allow list may be among the"
@@ -109,7 +121,8 @@ def describe_wider_access(
     parts = dict.fromkeys(widening.part for widening in change.widenings)
     meanwhile = None
     if all(part in MEMBERS for part in parts):
-        # A login for administrators has no roles or users that it could keep.
+        # The default text says that the host keeps its roles or users. But a host with only `sso`
+        # admits just administrators, and has no roles or users to keep.
         meanwhile = f"lets in no further {' or '.join(parts)}"
     reason = _with_judgement(_explain_wider_access(change, is_certain=is_certain), change)
     return HoldText(reason=reason, meanwhile=meanwhile)
@@ -147,7 +160,7 @@ def _list_stricter_edits(kept: Sequence[AccessRule], wanted: Sequence[AccessRule
 
 
 def _with_unmanaged_loss(reason: str, change: kinds.AccessChange) -> str:
-    """Return a reason that says if protection from outside pic would end."""
+    """Return the reason, with a warning if protection that was set outside pic would end."""
     if not change.access.loses_unmanaged:
         return reason
     own = change.subject.entry.access.credentials
@@ -160,7 +173,7 @@ def _with_unmanaged_loss(reason: str, change: kinds.AccessChange) -> str:
 
 
 def _with_judgement(reason: str, change: kinds.AccessChange) -> str:
-    """Return a reason that also says why the settings do not let the change through."""
+    """Return the reason, with why the settings do not let the change pass without an approval."""
     if change.bypass:
         reason = join_reasons(reason, _describe_bypass(*change.bypass))
     if change.was_held_earlier:
@@ -185,7 +198,7 @@ def _describe_bypass(other_host: str, bypassed: Barrier) -> str:
 
 
 def _explain_second_name(change: kinds.AccessChange) -> str:
-    """Return why a new public host waits, which would bypass the protection of another host."""
+    """Return why a new second name waits, and how to protect it."""
     entry = change.subject.entry
     reason = f"{_describe_bypass(entry.second_name_of, entry.bypassed)}. "
     if change.access.wanted.has_login:

@@ -1,4 +1,8 @@
-"""Words the holds of changes at an ingress controller or a Gateway."""
+"""Writes the messages about changes at a proxy that wait for a user's approval.
+
+A proxy is an ingress controller or a Gateway that is the backend of a whole host. A filter is a
+check that the proxy puts in front of a route, such as a login or an address allow list.
+"""
 
 from typing import TYPE_CHECKING
 
@@ -14,7 +18,7 @@ if TYPE_CHECKING:
 
 
 def describe_detour(detour: kinds.ProxyDetour) -> HoldText:
-    """Word a new backend that lacks filters of the old proxy."""
+    """Word a change to a backend that visitors would reach without filters of the old proxy."""
     filters = " and ".join(detour.filters)
     backends = moves.describe_backends(detour.planned.spec)
     return HoldText(
@@ -31,7 +35,7 @@ def describe_lost_filter(change: kinds.LostProxyFilter) -> HoldText:
 
 
 def describe_exposed_routes(change: kinds.ExposedRoutes, *, is_deployed: bool) -> HoldText:
-    """Word the routes and filters that a host would expose."""
+    """Word a change that exposes unapproved routes, or relies on filters that pic cannot judge."""
     unapproved = change.unapproved
     reason = describe_unapproved(unapproved, "would also expose")
     if change.second_name:

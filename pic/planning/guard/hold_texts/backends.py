@@ -1,4 +1,8 @@
-"""Words the holds of changes that send visitors to other backends or addresses."""
+"""Writes the messages about held changes that send visitors to other backends or addresses.
+
+A held change waits for a user's approval. In a take-over, pic adopts a resource that someone else
+has made in Pangolin, and replaces its backends, which Pangolin calls targets.
+"""
 
 from collections.abc import Iterable, Sequence
 
@@ -25,7 +29,8 @@ def describe_take_over(change: kinds.ResourceTakeOver, included: Sequence[HoldTe
             ". Its targets lead there already if their site resolves the cluster's names, which"
             f" {wording.name_setting('clusterSites')} can say"
         )
-    # The held change has no other row, and its approval deploys the take-over at once.
+    # While the take-over is held, no other row of the report shows what the host would lose. An
+    # approval deploys the take-over at once, so the user has to learn that here.
     if change.planned.losses:
         reason += f". The host would lose {', '.join(change.planned.losses)}"
     return HoldText(

@@ -1,4 +1,4 @@
-"""Leads from each kind of change to the function that words it."""
+"""Picks the function that writes the message for each kind of change that awaits approval."""
 
 from dataclasses import replace
 from functools import partial
@@ -12,9 +12,13 @@ from pic.planning.guard.hold_texts.common import HoldText, describe_cost_of_appr
 def describe_change(
     change: kinds.GuardedChange, *, is_deployed: bool, is_certain: bool
 ) -> HoldText:
-    """Word a held change, with the hand-made settings that its approval would give away."""
+    """Word a change, and name the settings from Pangolin's dashboard that approving gives up.
+
+    `is_deployed` says that the host's block is in force already. `is_certain` is false for the
+    review of a pull request that cannot tell whether the change will need an approval.
+    """
     text = _describe_kind(change, is_deployed=is_deployed, is_certain=is_certain)
-    # The loss is the very reason for which a host is closed.
+    # A `ClosingDeletion` waits because of this very loss, so its text names the loss already.
     if change.loss is None or isinstance(change, kinds.ClosingDeletion):
         return text
     return replace(text, reason=f"{text.reason}. {describe_cost_of_approval(change.loss)}")

@@ -1,4 +1,7 @@
-"""Has the phrases that the holds of several kinds share."""
+"""Has the phrases that several messages about held changes share.
+
+A held change is one that waits for a user's approval.
+"""
 
 from dataclasses import dataclass
 
@@ -12,9 +15,9 @@ class HoldText:
     """The wording of one held change.
 
     Attributes:
-        reason: Why the change is held, as a sentence without its end.
-        meanwhile: The state of the subject during the hold, such as "stays as it is"; None if
-            `Held.outcome` can tell it from the verdict and the old value.
+        reason: Why the change is held, as a sentence without its full stop.
+        meanwhile: The state of the host or DNS record until the approval, such as "stays as it is";
+            None if `Held.outcome` can derive it from the kind of change and the old value.
     """
 
     reason: str
@@ -32,7 +35,8 @@ def describe_earlier_hold(change: kinds.GuardedChange, setting: str) -> str:
         "this edit was part of an earlier change that exceeded the limit"
         f" ({wording.name_setting(setting)}), and waiting will not release it"
     )
-    # A name that its owner has given up is free for any namespace once its reservation ends.
+    # A name that its owner no longer asks for stays reserved for that owner for a while. After
+    # that, any namespace may have it without an approval.
     if kinds.is_given_up(change):
         reason += f" before the reservation ends ({wording.name_setting('moveAfter')})"
     return reason
@@ -49,7 +53,10 @@ def describe_loss(loss: kinds.HandMadeLoss) -> str:
 
 
 def describe_cost_of_approval(loss: kinds.HandMadeLoss) -> str:
-    """Return a sentence on the loss of a change that is held for another cause."""
+    """Return a sentence on the dashboard's settings that an approval deletes or hands over.
+
+    It is for a change that is held for another cause than those settings, such as a limit.
+    """
     if not loss.is_inherited:
         return f"Approving deletes its resource, and {describe_loss(loss)}"
     settings = list(loss.settings)

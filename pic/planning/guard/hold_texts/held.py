@@ -1,4 +1,12 @@
-"""Makes the `Held` and the notice of a hold, from its change and its circumstances."""
+"""Puts together all that pic says about a held change, which is one that waits for an approval.
+
+The results are a `Held`, which reports show, and a notice for the owner of the Ingress or route.
+Both give the reason, say what becomes of the host or DNS record meanwhile, and give advice.
+
+The texts are written before the deployment, so they come in variants. `is_deployed` says that the
+block which pic plans for the host is in force already. `is_certain` is false for the review of a
+pull request that cannot tell whether the deployment will hold the change.
+"""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -26,7 +34,8 @@ _WITHHELD_FOR = {
         "pic cannot see the login from the dashboard, and assumes that there is none"
     ),
 }
-# The changes that are no widening by an annotation, and so get no objection of their own.
+# `pic:autoApprove` looks only at edited annotations that let more visitors in, and gives a specific
+# reason (an objection) if it declines one. For any other change, the message names its kind.
 _NEVER_AUTO_APPROVED = {
     Verdict.WEAKENED: "a take-over, or the loss of a filter of an ingress controller or Gateway",
     Verdict.MOVED: "a move to another namespace",
@@ -44,7 +53,11 @@ def make_held(
     digest: str,
     together_with: tuple[str, ...],
 ) -> Held:
-    """Return a hold in the form that the plan and the reports have, with all its wordings."""
+    """Return a held change in the form that the plan and the reports have, with all its wordings.
+
+    `digest` is the hash with which a user approves the change. `together_with` has the digests of
+    the changes without which this one cannot be deployed.
+    """
     old, new = format_old_and_new(change)
     trigger, common_reason = _divide_reason(change, circumstances)
 
@@ -80,7 +93,11 @@ def make_held(
 
 
 def _divide_reason(change: GuardedChange, circumstances: HoldCircumstances) -> tuple[str, str]:
-    """Return the `trigger` and the `common_reason` of a removal that a limit holds; else empty."""
+    """Return the reason for a removal that a limit holds, in two parts; else two empty strings.
+
+    The `trigger` says what has happened to this host, such as a deleted Ingress. The
+    `common_reason` is about the limit, so that many removals may share it.
+    """
     limited = kinds.RemovalOfAllRecords | kinds.RemovalOverLimit | kinds.MarkedRemoval
     if not isinstance(change, limited) or change.cause is None:
         return "", ""
@@ -116,7 +133,7 @@ def _only_drops_paths(change: GuardedChange) -> bool:
 def describe_hold(
     change: GuardedChange, circumstances: HoldCircumstances, *, is_deployed: bool, is_certain: bool
 ) -> HoldText:
-    """Word a held change, with the state of its subject in the meantime and with advice."""
+    """Word a held change, with the state of its host or DNS record meanwhile, and with advice."""
     text = describe_change(change, is_deployed=is_deployed, is_certain=is_certain)
     sentences = [text.reason]
     if circumstances.needs_joint_approval:
@@ -148,8 +165,8 @@ def describe_hold(
 def _find_cause_to_withhold(
     change: GuardedChange, circumstances: HoldCircumstances
 ) -> WithheldFor | None:
-    """Return why this hold keeps its host blocked or unpublished, if its reason has to say so."""
-    # The texts of these kinds have the state of their host already.
+    """Return why the host is blocked or unpublished meanwhile, if the reason has to say so."""
+    # The texts for these kinds of change already say what state the host is in.
     if isinstance(change, kinds.ClosingDeletion | kinds.ExposedRoutes):
         return None
     if circumstances.withheld_for is WithheldFor.OTHER_CAUSE:
@@ -166,7 +183,9 @@ def _list_advice(change: GuardedChange, circumstances: HoldCircumstances) -> Ite
             " dashboard, which needs no approval"
         )
     if circumstances.may_be_rename:
-        # An approval would create the new host, and pic never merges two resources.
+        # The old name is closed: pic has blocked it instead of deleting it, to save its settings
+        # from the dashboard. An approval would create the new name as a separate resource without
+        # those settings, and pic never merges two resources.
         yield (
             "If this is the new name of a closed host, do not approve. Change that host's domain in"
             " Pangolin's dashboard instead"
@@ -183,7 +202,10 @@ def _list_advice(change: GuardedChange, circumstances: HoldCircumstances) -> Ite
 def _describe_meanwhile(
     change: GuardedChange, circumstances: HoldCircumstances, text: HoldText, *, is_deployed: bool
 ) -> str | None:
-    """Return the state of a subject during its hold, where `text` has the usual one of its kind."""
+    """Return the state of a host or DNS record until the approval.
+
+    `text` has the usual state for this kind of change, which the circumstances may override.
+    """
     if isinstance(change, kinds.ClosingDeletion):
         return text.meanwhile
     if circumstances.admits_nobody:
@@ -195,14 +217,14 @@ def _describe_meanwhile(
     live = change.subject.live
     state = "is removed" if live else "is not published"
     if isinstance(live, LiveResource):
-        # Each target has its own text for a removed host.
+        # The text for a removed host depends on the system that pic deploys it to.
         state = live.kind.removed
     old_owner, _ = format_old_and_new(change)
     return f"{state}, and stays reserved for {old_owner}"
 
 
 def make_hold_notice(change: GuardedChange, held: Held) -> Notice:
-    """Return the notice that tells the owner of a source about a hold, given its `Held`."""
+    """Return the notice that tells the owner of an Ingress or route about a held change."""
     message = _word_notice(change, held, is_deployed=False)
     once_blocked = _word_notice(change, held.once_blocked or held, is_deployed=True)
     return Notice(
@@ -228,10 +250,10 @@ def _word_notice(change: GuardedChange, held: Held, *, is_deployed: bool) -> str
 
 
 def _choose_notice_verb(change: GuardedChange) -> str:
-    """Return the words between the subject and its old value in the notice of a held change."""
+    """Return the words between the host or record and its old value in a notice."""
     if change.verdict is Verdict.WEAKENED:
         return "keeps its"
-    # The old value of these verdicts is a state, as in "stays unpublished".
+    # The old value of these kinds of change is a state, as in "stays unpublished".
     if change.verdict in (Verdict.SHADOWING, Verdict.SHARED):
         return "stays"
     if kinds.is_given_up(change) or change.subject.live is None:

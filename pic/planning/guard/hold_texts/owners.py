@@ -1,4 +1,8 @@
-"""Words the holds of changes by which a namespace gains control of a name."""
+"""Writes the messages about held changes by which a namespace gains control of a name.
+
+A held change waits for a user's approval. In a move, a host or DNS record passes from one namespace
+to another.
+"""
 
 from pic.planning.guard import kinds
 from pic.planning.guard.hold_texts.common import (
@@ -44,7 +48,7 @@ def describe_foreign_secrets(change: kinds.ForeignSecrets) -> HoldText:
 
 
 def describe_server_name_use(change: kinds.ServerNameUse) -> HoldText:
-    """Word a new host or DNS record with the name of a server."""
+    """Word a new host or DNS record that takes the name of a server that pic depends on."""
     owner = change.planned.owners[0]
     reason = (
         f"{owner.about.title} asks for the name of {change.server.label}, so it could receive pic's"
@@ -54,7 +58,11 @@ def describe_server_name_use(change: kinds.ServerNameUse) -> HoldText:
 
 
 def _with_history(reason: str, change: kinds.ControlChange) -> str:
-    """Return a reason that also names a reservation and an earlier hold."""
+    """Return the reason, with what earlier runs contribute to it.
+
+    A removed name may still be reserved for its old owner, and the change may have exceeded
+    `pic:maxMoves` in an earlier run.
+    """
     if isinstance(change, kinds.OwnerChange) and change.is_only_reserved:
         reason = f"the name is still reserved, and {reason}"
     if change.was_held_earlier:

@@ -1,4 +1,9 @@
-"""Words the holds of removals and deletions."""
+"""Writes the messages about removals of hosts and DNS records that wait for a user's approval.
+
+Most such hosts stay online meanwhile. A host whose removal waits only because it would lose
+settings made in Pangolin's dashboard is *closed*: pic blocks it instead of deleting it.
+`is_deployed` says that this block is in force already.
+"""
 
 from collections.abc import Sequence
 from typing import assert_never
@@ -16,7 +21,7 @@ from pic.planning.guard.subjects import RecordSubject, Subject
 
 
 def describe_removal(removal: kinds.PlainRemoval, *, is_deployed: bool) -> HoldText:
-    """Word a removal whose hold leaves its subject as it is."""
+    """Word a removal that leaves its host or DNS record as it is until the approval."""
     meanwhile = None
     if removal.subject.is_closed:
         meanwhile = block_texts.describe_closure(is_deployed=is_deployed)
@@ -78,7 +83,7 @@ def _describe_excess(removal: kinds.RemovalOverLimit) -> str:
 
 
 def _with_cause(reason: str, cause: Cause | None) -> str:
-    """Return a reason that begins with the cause of the removal, such as a deleted source."""
+    """Return a reason that begins with the cause of the removal, such as a deleted Ingress."""
     if cause is None:
         return reason
     but = " But" if cause.text.endswith("?") else ", but"
@@ -86,7 +91,7 @@ def _with_cause(reason: str, cause: Cause | None) -> str:
 
 
 def describe_deletion(deletion: kinds.HandMadeDeletion, *, is_deployed: bool) -> HoldText:
-    """Word the deletion of a host with hand-made settings."""
+    """Word the deletion of a host with settings from the dashboard that pic cannot make again."""
     cause = deletion.cause.text if deletion.cause else "only another namespace asks for the host"
     advice = "To keep the host, restore or correct its source. To delete it, approve the removal"
     if deletion.can_move:
@@ -100,7 +105,10 @@ def describe_deletion(deletion: kinds.HandMadeDeletion, *, is_deployed: bool) ->
 def describe_replacement(
     deletion: kinds.PrivateReplacement, included: Sequence[HoldText], *, is_deployed: bool
 ) -> HoldText:
-    """Word the replacement of a public host, given the texts of the changes that it includes."""
+    """Word the replacement of a public host by a private one, which only VPN clients reach.
+
+    `included` has the texts of the host's other changes, which the same approval covers.
+    """
     loss = describe_loss(deletion.loss)
     reason = join_reasons(
         f"a private host needs a new resource. Deleting the public one {loss}",
