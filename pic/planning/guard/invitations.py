@@ -1,11 +1,18 @@
 """Tells an invitation from any other unknown name in a list of roles or users. No I/O.
 
-A name is *invited* if it was unknown when the owner added it. It counts as an explicit edit in the
-run in which it first exists. Any other unknown name is *barred*: it may be the address of someone
-who has left, so whoever gets it needs an approval.
+An Ingress may list alice@example.com before Pangolin has such a user. When that user appears, the
+host would let in someone new although nobody has edited the Ingress. `pic:autoApprove` deploys only
+deliberate edits, so pic must know why the name was unknown. The answer is the name's `Standing`:
 
-While a list has an unknown name, the register's record of its source has a note with the standing
-of each name. A list without that note had no unknown name, or an earlier release has deployed it.
+- A name is *invited* if it was unknown already when the host's owner added it. Its arrival counts
+  as a deliberate edit in the run in which the role or user first exists.
+- Any other unknown name is *barred*. It may be the address of someone who has left, so whoever gets
+  that name next needs an approval.
+
+pic's ConfigMaps, the register, have an entry for each host. For each source of the host (an
+Ingress, route or Gateway), the entry has a *record* of the access annotations that were last
+deployed. While a list has an unknown name, that record also has a note with the standing of each
+name. A list without such a note had no unknown name, or an earlier release has deployed it.
 """
 
 from collections import defaultdict
@@ -34,7 +41,7 @@ WrittenList = Mapping[str, str | None]
 
 
 class Invitations:
-    """Writes and reads the notes on the names of one plan's sources."""
+    """Writes and reads the notes with the standing of each name in a list of roles or users."""
 
     def __init__(self, request: PlanRequest) -> None:
         self._memory = request.memory
@@ -42,7 +49,7 @@ class Invitations:
         self._members = published.members if published else None
 
     def make_notes(self, planned: Resource, source: Ingress) -> dict[str, str]:
-        """Return the notes for the record of a source whose access is deployed in full."""
+        """Return the notes to store for a source whose access is deployed in full."""
         notes: dict[str, str] = {}
         for part in MEMBERS:
             if self._members is None or part in self._members.unread:
@@ -58,7 +65,11 @@ class Invitations:
     def find_standings(
         self, planned: Resource, source: Ingress, record: Record
     ) -> dict[tuple[Part, str], Standing]:
-        """Return the members whose names were unknown when the record was written."""
+        """Return the standing of each listed role or user whose name was unknown to `record`.
+
+        The result has only roles and users that exist by now. A list may spell one of them in
+        several ways, and then a single invited spelling makes it invited.
+        """
         found = {}
         for part in MEMBERS:
             noted = formats.parse_names_note(record.get(NAMES_NOTES[part], ""))
@@ -85,7 +96,12 @@ class Invitations:
     def _judge_names(
         self, host: str, source: Ingress, part: Part, written: WrittenList, members: Members
     ) -> dict[str, Standing]:
-        """Return the standing of each name of a list, by its hash."""
+        """Return the standing of each name of a list, by the hash of the name.
+
+        `written` maps each name to its role or user, or to None if the name fits nobody or several.
+        A name is invited only if it fits nobody, and each earlier record lacks it or has it as
+        invited.
+        """
         invited = {name for name in written if not members.list_namesakes(name, part)}
         for entry, record in self._list_earlier_records(host, source):
             invited &= _select_new_or_invited(written, part, entry, record, members)
@@ -98,9 +114,12 @@ class Invitations:
     def _list_earlier_records(
         self, host: str, source: Ingress
     ) -> Iterator[tuple[HostEntry, Record | None]]:
-        """Yield the records from which a list may come; None for a host that has no record.
+        """Yield each stored record that may have an earlier version of a source's list.
 
-        Neither a new name of the host nor a new name of the source makes the list new.
+        Each record comes with its host's entry, and is None for an entry without any record.
+        Renaming the host or the Ingress must not make the listed names look newly added. So if the
+        host has no current record of this source, the records of the source's other hosts count,
+        and so do all records of this host.
         """
         key = hash_source(source.about)
         own = self._memory.find_entry(host)
@@ -113,7 +132,8 @@ class Invitations:
             yield entry, entry.recorded_sources[key]
         if own:
             yield from ((own, record) for record in own.recorded_sources.values())
-        # A new name inherits an entry without records, and its source's other hosts tell more.
+        # A renamed host inherits an entry without records. That says less than the records of the
+        # source's other hosts, so the entry counts only if there are none of those.
         if own and not own.recorded_sources and not of_source:
             yield own, None
 
@@ -127,7 +147,10 @@ class Invitations:
 
 
 def was_listed(name: str, part: Part, entry: HostEntry, records: Iterable[Record]) -> bool:
-    """Say whether a host's list had a name, by its deployed members and the notes of `records`."""
+    """Say whether a name was on a host's list of roles or users.
+
+    That is so if pic has deployed the name to the host, or if a note in `records` has the name.
+    """
     if (fold_user_name(name) if part is Part.USERS else name) in (
         getattr(entry.access, part) or ()
     ):
@@ -147,9 +170,14 @@ def estimate_note_bytes(source: Ingress) -> int:
 def _select_new_or_invited(
     written: WrittenList, part: Part, entry: HostEntry, record: Record | None, members: Members
 ) -> set[str]:
-    """Return the names that a recorded list is known to have lacked, or to have invited."""
+    """Return the names in `written` that an earlier list surely lacked, or had as invited.
+
+    `record` has only a hash of that earlier list, and perhaps a note. If those do not show which
+    names the list had, the result is empty.
+    """
     if record is None:
-        # Only a host without SSO is known to have had no list.
+        # Without a record, the host is known to have had no list only if it had no SSO and was not
+        # private.
         return set() if entry.sso or entry.access.private else set(written)
     if PASSING[part] not in record:
         return set(written)
@@ -173,7 +201,10 @@ def _select_new_or_invited(
 def _list_candidates(
     written: WrittenList, part: Part, entry: HostEntry, members: Members
 ) -> list[set[str]]:
-    """Return what a list without a note may have been. The recorded hash shows which it was."""
+    """Return some guesses at the names that an earlier list without a note had.
+
+    The register has only a hash of that list. The caller compares each guess with that hash.
+    """
     deployed = set(getattr(entry.access, part) or ())
     known = {name for name, member in written.items() if member}
     staying = {name for name in known if written[name] in deployed}

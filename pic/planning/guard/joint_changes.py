@@ -1,8 +1,12 @@
 """Finds the held changes of a host that cannot be deployed one without the other.
 
-A held move, for example, keeps the host as it is live. To approve only its wider access would use
-up a digest and change nothing. So that digest stays unused, and the command that pic prints for
-such a change has the digests of all held changes of its host.
+A risky change is *held*: pic does not deploy it until the user approves its digest, a hash that
+identifies the change and works only once. One host can have several held changes.
+
+Say that wiki.example.com is to move to another namespace, and also to admit a further role. While
+the move is held, the host stays as it is deployed. To approve only the role would use up a digest
+and change nothing. So that digest stays unused, and the command that pic prints for such a change
+has the digests of all held changes of its host.
 """
 
 from collections import defaultdict
@@ -27,9 +31,9 @@ def group_by_host(changes: Iterable[GuardedChange]) -> dict[str, list[GuardedCha
 
 
 def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
-    """Say whether a run would declare an approved change, although the changes in `held` wait.
+    """Say whether an approved change would take effect, although the changes in `held` wait.
 
-    `held` has the changes of its host from `group_by_host`. It may contain `change` itself.
+    `held` has the changes of the same host, from `group_by_host`. It may contain `change` itself.
     """
     host = change.subject
     others = [other for other in held if other is not change]
@@ -39,31 +43,39 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
         return can_move(others)
     outcome_if_approved = make_hold(others)
     resource = outcome_if_approved.remembered_resource
-    # The register could not record the approval if the host gets no entry, or if the host stays
-    # closed (blocked in place of being deleted), since its entry then stays as it is.
+    # An approval is recorded in the host's entry in the register, pic's ConfigMaps. That is
+    # impossible if the host gets no entry. It is also impossible if the host stays closed (blocked
+    # in place of being deleted), since its entry then does not change.
     if resource is None or (resource.kept and host.is_closed):
         return False
     if list_proxy_tokens(change):
-        # Such a change is at a proxy, such as Traefik. The register stores its approval,
-        # but only for the owners in the entry. So it cannot pass while a change of owners is held.
+        # The change is at the ingress controller or Gateway that the host leads to. The entry
+        # stores such an approval only for the namespaces that it names as owners. So the change
+        # cannot pass while the host stays as it is (`kept`) and waits for other owners.
         has_new_owners = host.planned is not None and moves.changes_owners(host.entry, host.planned)
         return not (resource.kept and has_new_owners)
-    # The change passes if its approval makes any difference to what the run declares or remembers.
+    # The change passes if its approval makes any difference to what the run deploys, or to what it
+    # stores in the register.
     outcome_if_held = make_hold([*others, change])
     return outcome_if_approved != outcome_if_held
 
 
 def can_move(held: Sequence[GuardedChange]) -> bool:
-    """Say whether a host would get to its new namespace, although some changes of it wait."""
+    """Say whether a host would get to its new namespace, although the changes in `held` wait."""
     resource = make_hold(held).remembered_resource
     return resource is not None and not resource.kept
 
 
 def merge_second_names(changes: Sequence[GuardedChange]) -> list[GuardedChange]:
-    """Return the changes, with a single one for a second name that also waits as `shared`.
+    """Return the changes, with two that ask whether to publish the same new host merged into one.
 
-    Both ask whether to publish a new public host. The digest of `shared` covers the host's access,
-    so it serves for both, and one that an earlier release has printed stays valid.
+    A new public host can be held for two reasons at once. It is a second name for an application
+    that another host protects, so it would bypass that login (`LostLoginOrBlock`). It also exposes
+    routes at its ingress controller or Gateway that have not opted in (`ExposedRoutes`, which
+    reports call `shared`).
+
+    The `ExposedRoutes` remains. Its digest covers the host's access, so it serves for both changes,
+    and a digest that an earlier release has printed for it stays valid.
     """
     shared = {change.subject.id for change in changes if isinstance(change, kinds.ExposedRoutes)}
     bypasses = {
@@ -84,6 +96,6 @@ def merge_second_names(changes: Sequence[GuardedChange]) -> list[GuardedChange]:
 
 
 def _only_bypasses_login(host: HostSubject) -> bool:
-    """Say whether a host is a new second name that had no login or block of its own."""
+    """Say whether a new host would bypass another's login, and had no login or block itself."""
     own = host.entry.declared
     return host.is_new_second_name and not own.has_login and not own.blocked

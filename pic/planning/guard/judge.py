@@ -1,11 +1,21 @@
 """Turns the desired state into the plan, by holding each change that lacks a needed approval.
 
-Each verdict is about one subject: a host or a DNS record. So one held change stops no other.
-`holds` says how a run declares the subject in the meantime. If a namespace gives up a subject that
-another namespace asks for, the subject is removed as if nobody asked: a held claim changes nothing.
+A risky change, such as a dropped login, is *held*: the run leaves it out until the user approves
+its digest, a hash that identifies the change. The *verdict* of a change is its kind, such as
+removed, moved or weakened. A *widening* is a change of access that may let in someone new.
 
-If two namespaces ask for one host, planning offers a digest that moves it. Each such move that is
-approved is in `Desired.approved_moves` before the guard runs.
+The guard compares what the sources (Ingresses, routes and Services) ask for with what is *live*, or
+deployed, and with the *register*. That is a set of ConfigMaps with an entry for each host and DNS
+record, which has its owner and its access. The plan includes the next version of the register.
+
+Each change is about one *subject*, a host or a DNS record, so a held change stops no other subject.
+`holds` says what a run deploys for the subject in the meantime. If namespace `blog` gives up a host
+that namespace `shop` asks for, and that move is held, the host is removed as if nobody asked for
+it. A request that waits for an approval changes nothing.
+
+If both namespaces ask for the host, planning prints a digest that moves it. The code calls this an
+*offered move*. Each offered move that is approved is in `Desired.approved_moves` before the guard
+runs.
 """
 
 from collections.abc import Callable, Collection, Mapping, Sequence
@@ -63,9 +73,12 @@ def judge_desired_state(request: PlanRequest, desired: Desired, notices: NoticeL
 
 
 def _has_digest_of_refusal(request: PlanRequest, desired: Desired) -> bool:
-    """Say whether the user has approved the refusal that earlier releases gave a withdrawal.
+    """Say whether the user has given the digest that lifts a refusal of this whole run.
 
-    That digest brings the refusal back and lifts it, so it still overrides the limit on removals.
+    If the only Ingress of a stack is deleted, all hosts go. pic does not refuse such a run, but
+    earlier releases did, and printed a digest that lifts the refusal. If the user gives that
+    digest, the guard refuses the run as they did, and the digest lifts the refusal. So the digest
+    still overrides the limit on removals.
     """
     if not request.settings.acknowledge:
         return False
@@ -86,10 +99,12 @@ class _Findings:
     """The changes that need an approval, before any digest is looked at.
 
     Attributes:
-        of_hosts: The verdicts on the hosts.
-        of_records: The verdicts on the DNS records.
-        deletions: The losses of the hosts that would be deleted. Its `changes` is the complete
-            list: those of both verdicts, those at proxies, take-overs, and deletions.
+        of_hosts: The changes of the hosts, judged against the limits in the settings.
+        of_records: The same for the DNS records.
+        deletions: Knows which settings from Pangolin's dashboard each deletion would lose. Its
+            `changes` is the complete list. That has the changes of the two fields above, those at
+            an ingress controller or Gateway, the take-overs of others' resources, and the
+            deletions.
     """
 
     of_hosts: Verdicts
@@ -102,14 +117,13 @@ class _Decision:
     """The changes that need an approval, divided into approved and held ones.
 
     Attributes:
-        of_hosts: The verdicts on the hosts.
-        of_records: The verdicts on the DNS records.
-        deletions: The losses of the hosts that would be deleted.
-        approved: The changes that a digest of this run approves.
-        held: The changes without such a digest.
-        stopped: The changes whose digest the user has given, but which stay held with another.
-        warnings: The routes that a host exposes at its proxy already. They hold nothing, but have a
-            digest that ends the warning.
+        of_hosts: As in `_Findings`, like `of_records` and `deletions`.
+        approved: The changes that a digest given to this run approves.
+        held: The changes that the run does not deploy.
+        stopped: The changes whose digest the user has given, but which stay held because another
+            change of their host is held.
+        warnings: The routes that visitors already reach at a host's ingress controller or Gateway,
+            without an approval. They hold nothing, but have a digest that ends the warning.
         approved_ids: The hosts and records for which this run uses up a digest.
         stuck_moves: The digest of each offered move that is approved, but waits for a held change,
             by host.
@@ -129,7 +143,8 @@ class _Decision:
 class _Guard:
     """The steps of `judge_desired_state`, and the state that they share.
 
-    `keeps_refusal` says whether to refuse even a run in which one source withdraws everything.
+    A run that removes all hosts or all DNS records is refused, unless they all come from one source
+    that no longer asks for them. `keeps_refusal` says whether to refuse even such a run.
     """
 
     def __init__(
@@ -165,16 +180,19 @@ class _Guard:
         An approval counts only if the run can deploy its change. So the loop drops the approvals
         that a held change of the same host stops, and judges again, until none is left to drop.
         """
-        # The old owner of an offered move still asks for the host, so it never counts as removed.
+        # In an offered move, the old owner still asks for the host. So such a host never counts as
+        # removed.
         offered_moves = set(self._desired.approved_moves)
         first_findings = self._find_changes(offered_moves)
-        # `offers` has the warnings about what visitors can reach at a proxy already.
+        # `offers` has the warnings about routes that visitors reach already, at the ingress
+        # controller or Gateway that a host leads to.
         warnings = self._shared_host_guard.offers if self._shared_host_guard else []
         approved = self._approve_by_given_digests(first_findings, warnings)
         given_digests = set(map(self._digests.compute_digest, approved))
         while True:
-            # A subject that its owner has given up counts as removed until its move is approved.
-            # An approved move is no removal, so it must not count against the other removals.
+            # If only another namespace still asks for a subject, the subject counts as removed
+            # until its move is approved. An approved move is no removal, so it must not use up the
+            # limit on removals. The changes are therefore found again with the approved moves.
             approved_moves = offered_moves | collect_subject_ids(
                 filter(kinds.is_given_up, approved)
             )
@@ -188,8 +206,8 @@ class _Guard:
                 for change in changes
                 if self._digests.compute_digest(change) not in approved_digests
             ]
-            # A change that this run would not declare stays held, and its digest stays unused. That
-            # may in turn stop another change of its host.
+            # An approved change that could not take effect in this run stays held, and its digest
+            # stays unused. That may in turn stop another change of its host.
             held_by_host = joint_changes.group_by_host(held)
             stuck_moves = self._find_stuck_moves(held_by_host)
             passing = [
@@ -252,7 +270,8 @@ class _Guard:
         `held` has the changes that stay held, by host. `stuck_moves` has the hosts whose offered
         move is approved, but is stopped by one of those changes.
         """
-        # If an offered move were held, the guard would remove a host that its owner still asks for.
+        # An offered move always passes this check. If the guard held it, the guard would remove a
+        # host that its old owner still asks for.
         if self._approvals.is_offered_move(change):
             return True
         host = change.subject.id
@@ -269,7 +288,8 @@ class _Guard:
             of_hosts, of_records = self._make_verdicts(approved_moves, is_withdrawn=True)
         changes = of_hosts.changes + of_records.changes
         if self._shared_host_guard:
-            # Behind a proxy, a change that exposes further routes needs an approval.
+            # If a host leads to an ingress controller or Gateway, a change that exposes further
+            # routes there needs an approval.
             changes += self._shared_host_guard.changes
             changes = joint_changes.merge_second_names(changes)
         if request.settings.take_over:
@@ -288,7 +308,7 @@ class _Guard:
     def _make_verdicts(
         self, approved_moves: Collection[str], *, is_withdrawn: bool
     ) -> tuple[Verdicts, Verdicts]:
-        """Return the verdicts on the hosts, and those on the DNS records."""
+        """Return the judged changes of the hosts, and those of the DNS records."""
         common = self._desired, approved_moves, self._with_objections
         of_hosts = Verdicts(self._request, self._hosts, *common, is_withdrawn=is_withdrawn)
         of_records = Verdicts(
@@ -301,11 +321,15 @@ class _Guard:
         return of_hosts, of_records
 
     def _with_objections(self, widenings: Sequence[kinds.AccessChange]) -> list[kinds.AccessChange]:
-        """Return the widenings, each with what keeps the settings from approving it."""
+        """Return the widenings, each with the reason, if any, why no setting may approve it."""
         return list(map(self._opened_names.with_objection, self._edits.with_objections(widenings)))
 
     def _is_withdrawn(self, of_hosts: Verdicts, of_records: Verdicts) -> bool:
-        """Say whether all hosts or all records go only because their single source wants that."""
+        """Say whether all hosts or records go only because their one source has dropped them.
+
+        A plan that removes everything usually comes from a wrong setting or cluster, and is
+        refused. It is intended, however, if the user has deleted the only Ingress.
+        """
         removed = of_hosts.list_unexplained_removals() + of_records.list_unexplained_removals()
         if not removed:
             return False
@@ -321,7 +345,8 @@ class _Guard:
     def build_declarations(self, decision: _Decision) -> PlanBuilder:
         """Return the hosts and records to declare: the desired state without the held changes.
 
-        What the annotations take away is gone even during a hold.
+        Access that an annotation takes away ends even during a hold. A user who is dropped from the
+        list of a held host, for example, is locked out at once.
         """
         request = self._request
         hosts = self._hosts
@@ -343,16 +368,18 @@ class _Guard:
         blocks = TemporaryBlocks(builder, request, self._desired, decision.held, notices)
         blocks.add_blocks(hosts, admitting_nobody)
         if self._shared_host_guard:
-            # This records the approved routes of each host behind a proxy, and blocks hosts if
-            # needed.
+            # For each host that leads to an ingress controller or Gateway, this records the
+            # approved routes, and blocks the host if needed.
             self._shared_host_guard.add_approvals_and_blocks(builder, decision.approved)
         deletions.close_hosts(builder, request, hosts, decision.held, decision.of_hosts)
         resources = {
             host: self._with_unmanaged_protection(resource)
             for host, resource in builder.resources.items()
         }
-        # The register entry of a withheld host is made from `withheld.resource`. So that resource
-        # must also say which rules come from Pangolin's dashboard (`unmanaged`), and not from pic.
+        # A withheld host is one that pic blocks or leaves unpublished for now, for example because
+        # it cannot write the approved protection. Its register entry is made from
+        # `withheld.resource`. So that resource must also say which rules come from Pangolin's
+        # dashboard (`unmanaged`), and not from pic.
         for host in builder.withheld.keys() & resources.keys():
             withheld = builder.withheld[host]
             by_hand = replace(withheld.resource.unmanaged, rules=resources[host].unmanaged.rules)
@@ -382,21 +409,24 @@ class _Guard:
             )
             return replace(resource, unmanaged=set_by_others)
         set_by_others = unmanaged.select_protection(live_policy, declared)
-        # A hold declares a login or a `deny` from the dashboard, which no source asks for. These
-        # must not become pic's own, or pic would later delete them with the host.
+        # During a hold, the resource may repeat a login or a `deny` rule from Pangolin's dashboard
+        # that no source asks for. These must not count as set by pic, or pic would later delete
+        # them with the host.
         requested = self._desired.requested_access.get(live.key)
         asked = requested.policy if requested else OPEN
         if declared.sso != asked.sso or declared.rules != asked.rules:
             by_hand = hand_made.find_access(live, self._request.memory)
-            # pic has set nothing on a resource that it takes over.
+            # pic has set nothing on a resource that `pic:takeOver` names (`offered`), so its SSO is
+            # from the dashboard too.
             is_from_dashboard = by_hand.sso or (live.offered and live_policy.sso)
             if is_from_dashboard and declared.sso and not asked.sso:
                 set_by_others = replace(set_by_others, sso=True)
             copied_rules = [
                 rule for rule in by_hand.rules if rule in declared.rules and rule not in asked.rules
             ]
-            # A hold copies rules only into a list that pic already manages. A first list comes from
-            # the sources, even if `asked` lacks it because they disagree about the login.
+            # A hold copies rules from the dashboard only into a list that pic already manages. If
+            # pic manages none yet, all declared rules come from the sources. That is so even if
+            # `asked` lacks them because the sources disagree about the login.
             entry = self._request.memory.find_entry(live.host)
             if copied_rules and entry and entry.own_rules is not None:
                 set_by_others = replace(set_by_others, rules=tuple(copied_rules[: unmanaged.MOST]))
@@ -457,10 +487,10 @@ class _Guard:
         ).build(builder.resources, builder.records, removed_by)
 
     def _find_removal_causes(self, decision: _Decision, builder: PlanBuilder) -> dict[str, GoneBy]:
-        """Return who has caused each removal that is exempt from the limit, by host or record id.
+        """Return who has caused each removal that does not count towards the limit on removals.
 
-        The register counts all other removals as pic's own. If several causes apply, the last of
-        those below is recorded.
+        The keys are hosts and ids of DNS records. The register counts all other removals as pic's
+        own. If several causes apply, the last of those below is recorded.
         """
         garbage_collected = self._hosts.find_garbage_collected(builder.resources)
         removed_by = dict.fromkeys(garbage_collected, GoneBy.KUBERNETES)
@@ -483,13 +513,14 @@ class _Guard:
     ) -> Plan:
         """Log a notice for each held change, and return the judged plan.
 
-        It also warns of widenings that pass without an approval, of routes that a proxy exposes,
-        and of digests that approve nothing.
+        It also warns of widenings that pass without an approval, of routes that an ingress
+        controller or Gateway exposes, and of digests that approve nothing.
         """
         request = self._request
         notices = self._notices
         resources = builder.resources
-        # An approval raises the subject's serial, and so changes its other digests.
+        # Each digest covers the serial number of its subject's register entry, and an approval
+        # raises that number. So the digests to print must be computed from the next register.
         digests = self._digests.with_next_register(register, decision.approved_ids)
         reported = self._report_holds(decision, builder, digests) if decision.held else {}
         widened_hosts.report_unapproved(
@@ -573,7 +604,11 @@ class _Guard:
     def _find_new_names(
         self, held: Sequence[GuardedChange], builder: PlanBuilder
     ) -> Mapping[str, tuple[str, ...]]:
-        """Return the waiting names to which each closed host may have been renamed."""
+        """Return the unpublished new hosts to which each closed host may have been renamed.
+
+        A closed host is blocked in place of being deleted, because its deletion would lose settings
+        from Pangolin's dashboard.
+        """
         closed = [change.subject for change in held if isinstance(change, kinds.ClosingDeletion)]
         if not closed:
             return {}
@@ -585,11 +620,13 @@ class _Guard:
 def _with_renamed_hosts(
     request: PlanRequest, desired: Desired, inventory: Inventory
 ) -> tuple[PlanRequest, frozenset[str]]:
-    """Return a request in whose memory each renamed host has the history of its old name.
+    """Return a request in which each renamed host has the register entry of its old name.
 
     If an Ingress changes wiki.example.com to docs.example.com, the guard can then notice that the
-    new name lacks the login of the old one. The same goes for a second name of a host that is
-    protected in Pangolin's dashboard. The second result is `Plan.first_names`.
+    new name lacks the login of the old one. Likewise, a new public host gets an entry with a login
+    if it is a second name for an application that is protected in Pangolin's dashboard under its
+    first name. The second result has the hosts that may be such first names, for
+    `Plan.first_names`.
     """
     removed = request.memory.register.hosts.keys() - {
         resource.host for resource in desired.resources
@@ -597,7 +634,7 @@ def _with_renamed_hosts(
     if all(resource.adopts for resource in desired.resources):
         return request, frozenset()
     if not removed and not request.snapshot.schema.access:
-        return request, frozenset()  # pic sees no dashboard through an operator.
+        return request, frozenset()  # An operator hides the dashboard's settings from pic.
     from pic.planning.guard import renames  # noqa: PLC0415 - keeps the watcher small
 
     if removed:
@@ -608,8 +645,12 @@ def _with_renamed_hosts(
 def _make_shared_host_guard(
     request: PlanRequest, hosts: HostSubjects, desired: Desired, notices: NoticeLog
 ) -> "SharedHostGuard | None":
-    """Return the guard for hosts that lead to a proxy; None if the stack has no such hosts."""
-    # The settings may just have lost the proxy that a host still leads to.
+    """Return the guard for hosts that lead to a proxy; None if the stack has no such hosts.
+
+    A proxy is an ingress controller or a Gateway that is the backend of a whole host.
+    """
+    # A user may just have removed a proxy from the settings, while a deployed host still leads to
+    # it. The register shows that. Only a host behind a Gateway has `tenants`.
     had_proxies = any(entry.proxy or entry.tenants for entry in hosts.entries)
     if not (request.settings.has_proxies or had_proxies):
         return None
@@ -640,7 +681,7 @@ def _list_joint_digests(
 def _keep_unmoved_hosts(
     desired: Desired, resources: Mapping[str, Resource], inventory: Inventory, notices: NoticeLog
 ) -> dict[str, Resource]:
-    """Return the live form of each host that is to move, but whose new resource is not planned.
+    """Return each host as it is live, if it is to move but has no planned resource.
 
     The run declares these hosts as they are, because it would otherwise delete them. Such a host
     either changes its Gateway (`rerouted`), or has an approved move to a namespace that cannot

@@ -1,5 +1,10 @@
 """Defines each kind of change that may need an approval, with the facts of that kind.
 
+A change is about one *subject*, which is a host or a DNS record. If the guard *holds* the change,
+pic does not deploy it until the user approves its digest, a hash that identifies the change. A
+*source* is an Ingress, a route or a Service that asks for the subject, and the *owner* is the
+namespace that has the subject.
+
 `hold_texts` words a change, and `hashed_values` says what its digest covers. A few kinds also carry
 text that planning has written for their messages: a `Cause`, or the descriptions of exposed routes.
 Changes are compared by identity.
@@ -32,12 +37,15 @@ REMOVALS = (Verdict.REMOVED, Verdict.OUTSIDE)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HandMadeLoss:
-    """The settings of a resource that pic cannot make again, and that an approval gives away.
+    """The settings from Pangolin's dashboard that an approval deletes or gives to a new owner.
+
+    pic cannot make such settings again. A password that someone has set there is an example.
 
     Attributes:
-        settings: Those that pic has found, as `hand_made` names them in a digest.
-        read_failure: The error because of which there may be more.
-        is_inherited: Whether another namespace gets them. Otherwise they are deleted.
+        settings: The settings that pic has found, as `hand_made` names them in a digest.
+        read_failure: Why pic could not read the whole resource, which may then have further
+            settings; None if no read has failed.
+        is_inherited: Whether another namespace gets the settings. Otherwise they are deleted.
     """
 
     settings: tuple[str, ...]
@@ -50,10 +58,12 @@ class _Change:
     """The facts that a change of any kind can have. Each kind adds its `subject`.
 
     Attributes:
-        verdict: The public name of the kind, which several kinds share. It decides the limit.
-        ignores_limit: Whether it is held however many such changes the settings allow.
-        was_held_earlier: Whether it waits because its limit has held it in an earlier run.
-        loss: The hand-made settings that its approval gives away.
+        verdict: The category that reports show, such as removed or moved. Several kinds share one
+            verdict, which decides the limit in the settings that the change counts towards.
+        ignores_limit: Whether the change is held however many such changes the settings allow.
+        was_held_earlier: Whether the change is held only because it exceeded its limit in an
+            earlier run.
+        loss: The settings from Pangolin's dashboard that an approval deletes or gives away.
     """
 
     verdict: ClassVar[Verdict]
@@ -70,10 +80,11 @@ class _OwnerChange(_Change):
     """The facts of a move to another namespace.
 
     Attributes:
-        source: The object that asks for the subject from there.
-        is_given_up: Whether the owner has given the subject up, so that it is removed while the
-            move is held.
-        is_only_reserved: Whether the owner has nothing left but the reservation of the name.
+        source: The object in the new namespace that asks for the subject.
+        is_given_up: Whether the old owner no longer asks for the subject. The subject is then
+            removed while the move is held.
+        is_only_reserved: Whether the subject is removed already, and only its name is still
+            reserved for the old owner.
     """
 
     verdict = Verdict.MOVED
@@ -87,8 +98,9 @@ class HostMove(_OwnerChange):
     """A host moves to another namespace.
 
     Attributes:
-        old_owners: Empty if pic does not know them.
-        new_tenants: The new owners behind a Gateway; empty if only the namespace changes.
+        old_owners: The namespaces that have the host; empty if pic does not know them.
+        new_tenants: The namespaces whose routes get the host, if it is behind a Gateway; empty if
+            only the namespace of the resource changes.
         follows_deletion: Whether this run deletes the old owner's resource.
     """
 
@@ -130,7 +142,7 @@ class ForeignSecrets(_Change):
     """A Secret of another namespace decides who reaches a host, which itself does not move.
 
     Attributes:
-        secrets: That Secret, as `namespace/name`, for each credential.
+        secrets: That Secret, as `namespace/name`, for each password, PIN or basic authentication.
     """
 
     verdict = Verdict.MOVED
@@ -148,21 +160,24 @@ class ServerNameUse(_Change):
     server: Server
 
 
-# Pangolin lets more visitors in.
+# Pangolin lets more visitors in. Each edit that may let in someone new is a `Widening`.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AccessComparison:
-    """The access of a host before and after a plan, which all its widenings share.
+    """The access of a host before and after a plan, which all changes of its access share.
 
     Attributes:
-        planned: The host as it is planned. Behind a Gateway, its owners are the routes.
+        planned: The host as it is planned. Behind a Gateway, its `owners` are the routes.
         sources: All Ingresses and routes, by their key.
-        before: The access before the run, without the restrictions that the run deploys at once.
+        before: The access before the run. It lacks the new restrictions that the run deploys even
+            while the change is held.
         wanted: The access after an approval.
         opens: Whether the host would become public.
-        lacks_required_login: Whether an approval would end in a block, and not in a public host.
-        loses_unmanaged: Whether a new resource would lack protection that was set outside pic.
+        lacks_required_login: Whether the host has `require-login`, but would have no login. An
+            approval then ends in a block, and not in a public host.
+        loses_unmanaged: Whether the host gets a new resource, which would lack protection that was
+            set outside pic, such as a password from Pangolin's dashboard.
     """
 
     planned: Resource
@@ -180,9 +195,11 @@ class _AccessChange(_Change):
 
     Attributes:
         widenings: Why visitors might get in who could not before.
-        parts: The parts of the access that must not widen while the change is held.
-        bypass: The other host and its protection, if a known host opens as its second name.
-        objection: Why `pic:autoApprove` does not approve it; None for an explicit edit.
+        parts: The parts of the access that must let in nobody new while the change is held.
+        bypass: Another host and its kind of protection, if this existing host would become a public
+            way into the same application.
+        objection: Why `pic:autoApprove` does not approve the change; None if a deliberate edit of
+            an annotation asks for it.
         lacks_auto_approval: Whether `pic:autoApprove` would lift the hold, if it were set.
     """
 
@@ -202,7 +219,8 @@ class LostLoginOrBlock(_AccessChange):
 
     Attributes:
         default_login_has_ended: Whether the login came from `pic:defaultLogin`, which is now off.
-        is_behind_proxy: Whether an address list of a proxy may have caused the block.
+        is_behind_proxy: Whether the host's ingress controller or Gateway may have caused the block,
+            by an address list that Pangolin's requests would bypass.
         has_unlisted_kinds: Whether there are objects that pic has no permission to list.
     """
 
@@ -225,7 +243,7 @@ class WiderAccess(_AccessChange):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class VisibilityChange(_AccessChange):
-    """A host becomes private or stops being private, and so gets another resource."""
+    """A host becomes private (only for VPN clients) or public, and so gets another resource."""
 
     ends_block: bool
 
@@ -235,7 +253,7 @@ class VisibilityChange(_AccessChange):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class BackendChange(_Change):
-    """A host loses a backend, or a site of its tunnel."""
+    """A host loses a backend or a site, which is a network that Pangolin reaches by a tunnel."""
 
     verdict = Verdict.RETARGETED
     subject: HostSubject
@@ -271,13 +289,14 @@ class RoutedPath(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class ResourceTakeOver(_Change):
-    """The take-over of a resource of someone else alters what visitors reach through it.
+    """pic takes over a resource that someone else has made, and would alter where it leads.
 
     Attributes:
-        gained: The routes that strangers would newly reach.
+        gained: The routes that visitors without credentials would newly reach.
         dropped: The routes that would end.
         is_read: Whether pic has read the old backends.
-        may_be_same: Whether nothing would change if every site resolved the cluster's names.
+        may_be_same: Whether the old and the new backends may only seem to differ. They would be
+            equal if each of Pangolin's sites resolved the cluster's DNS names.
         included: The host's other changes, which the same approval covers.
     """
 
@@ -291,12 +310,12 @@ class ResourceTakeOver(_Change):
     included: "Sequence[GuardedChange]"
 
 
-# A host or a DNS record goes. A `cause` is planning's account of why nothing asks for it.
+# A host or a DNS record is removed. A `cause` says why no source asks for it any more.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class AwaitedRemoval(_Change):
-    """A subject goes whose source may still arrive, as in a rebuilt cluster."""
+    """A subject is removed although its source may still arrive, as in a rebuilt cluster."""
 
     verdict = Verdict.REMOVED
     subject: Subject
@@ -304,7 +323,7 @@ class AwaitedRemoval(_Change):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class OutsideRemoval(_Change):
-    """A subject goes because `pic:namespaces` does not list a namespace."""
+    """A subject is removed because `pic:namespaces` does not list `namespace`."""
 
     verdict = Verdict.OUTSIDE
     subject: Subject
@@ -313,7 +332,7 @@ class OutsideRemoval(_Change):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class RemovalOfAllRecords(_Change):
-    """A DNS record goes together with all others."""
+    """A DNS record is removed together with all others."""
 
     verdict = Verdict.REMOVED
     subject: Subject
@@ -322,11 +341,12 @@ class RemovalOfAllRecords(_Change):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class RemovalOverLimit(_Change):
-    """A subject goes together with too many others.
+    """A subject is removed together with more others than the limit on removals allows.
 
     Attributes:
         is_limit_a_ratio: Whether `pic:maxRemovalRatio` has raised the limit.
-        passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
+        passes_in_time: Whether the removal only waits until earlier removals leave
+            `pic:removalWindow`.
     """
 
     verdict = Verdict.REMOVED
@@ -339,11 +359,13 @@ class RemovalOverLimit(_Change):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class MarkedRemoval(_Change):
-    """A subject goes whose removal an earlier run has held.
+    """A subject's removal stays held, because an earlier run has held it.
+
+    That run has left a note, called a mark, in what pic stores about the subject.
 
     Attributes:
-        may_have_been_all: Whether that may have been a `RemovalOfAllRecords`, which leaves the same
-            mark as the limit.
+        may_have_been_all: Whether the earlier hold may have been a `RemovalOfAllRecords`. The mark
+            does not tell that kind from a `RemovalOverLimit`.
     """
 
     verdict = Verdict.REMOVED
@@ -354,10 +376,13 @@ class MarkedRemoval(_Change):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class _ClosingDeletion(_Change):
-    """The facts of a deletion that waits for its loss, while pic closes the host.
+    """The facts of a deletion that is held because it would lose settings from the dashboard.
+
+    pic *closes* the host meanwhile: it blocks the resource in place of deleting it.
 
     Attributes:
-        is_run_refused: Whether the host stays open for now, since a refused run closes none.
+        is_run_refused: Whether the host stays online for now, because the guard refuses the whole
+            run and such a run closes no host.
     """
 
     verdict = Verdict.REMOVED
@@ -368,10 +393,11 @@ class _ClosingDeletion(_Change):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class HandMadeDeletion(_ClosingDeletion):
-    """A host goes that has hand-made settings.
+    """A host is removed whose resource has settings from Pangolin's dashboard.
 
     Attributes:
-        can_move: Whether its move to another namespace is offered, which would keep them.
+        can_move: Whether the user can approve a move to another namespace instead, which would keep
+            those settings.
     """
 
     cause: Cause | None
@@ -380,7 +406,7 @@ class HandMadeDeletion(_ClosingDeletion):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class PrivateReplacement(_ClosingDeletion):
-    """A private resource replaces a public one that has hand-made settings.
+    """A private resource replaces a public one that has settings from Pangolin's dashboard.
 
     Attributes:
         included: The host's other changes, which the same approval covers.
@@ -389,12 +415,14 @@ class PrivateReplacement(_ClosingDeletion):
     included: "Sequence[GuardedChange]"
 
 
-# Visitors get further at a proxy, such as Traefik. The register stores the approval as tokens.
+# Visitors get further at a proxy, which is an ingress controller or Gateway that a whole host leads
+# to. A filter is what the proxy puts in front of a route, such as a login or an address list. pic
+# remembers the approval of these changes as short texts, called tokens.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class ProxyDetour(_Change):
-    """A host's new backends lack some filters of its old proxy, whose address is `proxy`."""
+    """A host's new backends skip some filters of its old proxy, whose address is `proxy`."""
 
     verdict = Verdict.WEAKENED
     subject: HostSubject
@@ -405,12 +433,12 @@ class ProxyDetour(_Change):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class LostProxyFilter(_Change):
-    """Strangers reach routes that have lost a login or another filter.
+    """Visitors without credentials reach routes that have lost a login or another filter.
 
     Attributes:
-        filters: Their names; empty for a login whose name pic does not know.
-        routes: The objects that have lost them, each with its paths.
-        token: The hash that the register keeps once exactly this loss is approved.
+        filters: The names of the lost filters; empty for a login whose name pic does not know.
+        routes: The objects that have lost those filters, each with its paths.
+        token: The hash that pic stores once exactly this loss is approved.
         is_opening: Whether the host would open in Pangolin in the same run.
     """
 
@@ -429,15 +457,16 @@ class ExposedBy(Enum):
     NEW_OWNERS = auto()
     OPENING = auto()  # The host opens in Pangolin.
     NEW_ROUTE = auto()  # The proxy serves it at once, so pic blocks the host.
-    PRESENT_STATE = auto()  # They get there already, so pic only warns.
+    PRESENT_STATE = auto()  # Visitors get there already, so pic only warns.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class ExposedRoutes(_Change):
-    """Visitors reach routes that have not opted in, or unknown filters.
+    """Visitors reach routes that have not opted in, or pass filters that pic does not know.
 
     Attributes:
-        second_name: The bypass of another host's login, which the same approval covers.
+        second_name: The change by which this new host would also bypass another host's login. The
+            same approval covers both.
     """
 
     verdict = Verdict.SHARED
@@ -455,7 +484,8 @@ PlainRemoval = (
     AwaitedRemoval | OutsideRemoval | RemovalOfAllRecords | RemovalOverLimit | MarkedRemoval
 )
 ClosingDeletion = HandMadeDeletion | PrivateReplacement
-# These may be in effect already. They then hold nothing, and their approval only ends a warning.
+# These two kinds may be in effect already. Nothing is held then, and an approval only ends a
+# warning.
 ProxyExposure = LostProxyFilter | ExposedRoutes
 GuardedChange = (
     ControlChange
@@ -486,12 +516,12 @@ def ends_login(change: GuardedChange) -> bool:
 
 
 def get_objection(change: GuardedChange) -> Objection | None:
-    """Return the objection to a change of access. `pic:autoApprove` looks at no other kind."""
+    """Return why `pic:autoApprove` rejects a change of access. It looks at no other kind."""
     return change.objection if isinstance(change, AccessChange) else None
 
 
 def get_held_parts(change: GuardedChange) -> frozenset[Part]:
-    """Return the parts of a host's access that must not widen while a change is held."""
+    """Return the parts of a host's access that must let in nobody new while a change is held."""
     match change:
         case LostLoginOrBlock() | WiderAccess() | VisibilityChange():
             return change.parts

@@ -1,4 +1,9 @@
-"""Defines why `pic:autoApprove` does not approve a widening, and words each reason. No I/O.
+"""Defines and words each reason why `pic:autoApprove` does not approve a change. No I/O.
+
+That setting deploys a *widening*, a change of access that may let in someone new, if the host's
+owner has clearly asked for it by editing an annotation. Any other widening gets an *objection*,
+which pic shows when the change waits for a user's approval. A *stranger* is a visitor without
+credentials.
 
 `explicit_edits` finds the objections. Decisions depend on their types, and never on their wording.
 """
@@ -13,14 +18,14 @@ from pic.planning.guard.access_annotations import BLOCK, SSO
 from pic.planning.sources.annotations import MOST_SHOWN
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 
-# How many hosts may lose their login in one run without a digest.
+# How many hosts may lose their login in one run by `pic:autoApprove` alone.
 MOST_LOGINS = 5
 
 
 class PlainObjection(Enum):
     """An objection that has no further facts."""
 
-    # No edit of the host's annotations counts.
+    # These apply whichever annotation of the host was edited.
     NEW_HOST = auto()
     NO_BASELINE = auto()
     LOSES_FILTER = auto()
@@ -30,7 +35,7 @@ class PlainObjection(Enum):
     SOURCE_ERROR = auto()
     SECOND_NAME = auto()
     MANY_LOGINS = auto()
-    # The widening goes further than the plain meaning of an annotation.
+    # The widening does more than its annotation plainly says.
     SHARED_POLICY = auto()
     LOSES_OTHER_LOGIN = auto()
     OPENS_PRIVATE_HOST = auto()
@@ -49,21 +54,21 @@ class PlainObjection(Enum):
 
 @dataclass(frozen=True, slots=True)
 class AmbiguousPathRule:
-    """An `allow` or `pass` whose path Pangolin may read otherwise than its author."""
+    """An `allow` or `pass` rule whose path, such as `/share/../*`, Pangolin may misread."""
 
     rule: AccessRule
 
 
 @dataclass(frozen=True, slots=True)
 class BroadAllowRule:
-    """A new `allow` by which more than some addresses or paths skip the login."""
+    """A new `allow` rule that lets more than a few addresses or paths skip the login."""
 
     rule: AccessRule
 
 
 @dataclass(frozen=True, slots=True)
 class IneffectiveRule:
-    """A rule that loses its effect, because `allow` decides its requests first."""
+    """A rule that loses its effect, because the earlier rule `allow` matches its requests first."""
 
     rule: AccessRule
     allow: AccessRule
@@ -71,7 +76,7 @@ class IneffectiveRule:
 
 @dataclass(frozen=True, slots=True)
 class DoubtedLoss:
-    """A `deny` or `pass` that an edit takes away, and the new doubt that the edit brings."""
+    """A `deny` or `pass` rule that an edit removes, and why that edit looks like a slip."""
 
     rule: AccessRule
     doubt: str
@@ -79,7 +84,7 @@ class DoubtedLoss:
 
 @dataclass(frozen=True, slots=True)
 class OpenedFolder:
-    """A `deny` or `pass` for `X/*`, and the rule for only `X` that an edit puts in its place."""
+    """A `deny` or `pass` rule for a folder (`/admin/*`), replaced by one for only `/admin`."""
 
     rule: AccessRule
     replacement: AccessRule
@@ -94,7 +99,10 @@ class SeemingRestriction:
 
 @dataclass(frozen=True, slots=True)
 class UnappliedProtection:
-    """An annotation or a policy of a source that seems to replace the login, but has no effect."""
+    """An annotation or a policy that seems meant to replace the login, but has no effect.
+
+    `source` is the Ingress, route or Gateway that has it.
+    """
 
     source: Ref
     protection: Misplaced
@@ -116,7 +124,8 @@ def describe_objection(objection: Objection) -> str:  # noqa: C901, PLR0911, PLR
     """Return an objection as a clause that can follow "because"."""
     match objection:
         case PlainObjection.NO_BASELINE:
-            # The register does not say why it has no annotations for a host.
+            # pic stores no reason why it lacks a host's earlier annotations, so the message lists
+            # the possible ones.
             return (
                 "pic has no earlier annotations to compare with, as after a move, a rename, a"
                 " return, a take-over, a conflict with the dashboard or a lost register"

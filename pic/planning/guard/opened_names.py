@@ -1,10 +1,14 @@
-"""Holds a known host that becomes public as a second name of a protected host. No I/O.
+"""Requires an approval if an existing host becomes a way around another host's login. No I/O.
 
-Such a host has a widening anyway. Here that widening comes to need its digest, whatever
-`pic:autoApprove` and the limits allow. `renames` does the same for a host that is new.
+Say that wiki.example.com has a password from Pangolin's dashboard. docs.example.com shares its
+Ingress or its backend, and so is a *second name* for the same application. If docs.example.com
+loses its SSO, anyone gets to the wiki without the password. The guard sees the lost SSO anyway, but
+`pic:autoApprove` or a limit in the settings might let that change through. This module holds the
+change until a user approves it. `renames` does the same for a second name that is new.
 
-The end of a block opens nothing if the host was public before the block. So the register notes the
-hosts that were created, or have lost their protection, behind one.
+Lifting a block opens nothing if the host was public before the block. But a host may have been
+created, or have lost its protection, while it was blocked. So pic notes such hosts in its register,
+the ConfigMaps with an entry for each host.
 """
 
 from collections.abc import Mapping, Sequence
@@ -32,17 +36,18 @@ if TYPE_CHECKING:
 
 
 class OpenedNames:
-    """Compares the hosts that one plan opens to strangers with the stack's other hosts.
+    """Finds the protected hosts that a plan would let visitors bypass through an existing host.
 
     Attributes:
-        first_names: The hosts whose rules the comparisons depend on.
+        first_names: The hosts for which an opening host may be a second name. Their rules decide
+            whether they are protected, so the run has to read those rules.
     """
 
     def __init__(self, request: PlanRequest, hosts: HostSubjects, desired: Desired) -> None:
         self._request = request
         self._hosts = hosts
         self._desired = desired
-        # pic sees no dashboard through an operator.
+        # If pic deploys through an operator, it cannot see what was set in Pangolin's dashboard.
         self._has_dashboard = request.snapshot.schema.access
         self.first_names: set[str] = set()
 
@@ -53,7 +58,7 @@ class OpenedNames:
         return SecondNames(self._request, self._desired)
 
     def with_objection(self, widening: kinds.AccessChange) -> kinds.AccessChange:
-        """Return a widening, which no setting approves if it opens a second name."""
+        """Return a change of access, which needs a user's approval if it opens a second name."""
         bypass = self._find_bypass(widening.subject.id)
         if bypass is None:
             return widening
@@ -65,14 +70,16 @@ class OpenedNames:
         )
 
     def _find_bypass(self, name: str) -> tuple[str, Barrier] | None:
-        """Return the host and the protection that a host would begin to bypass."""
+        """Return the other host and its protection that visitors would newly bypass via `name`."""
         host = self._hosts.known.get(name)
         if not self._has_dashboard or host is None or host.planned is None or host.port:
             return None
         entry = host.entry
         waits_already = entry.second_name_of or entry.unmanaged.has_login
         if host.current is None and (entry.gone or waits_already):
-            return None  # It is compared as a new host, or held for a login from the dashboard.
+            # The host has no resource. Either `renames` compares it as a new host, or it is held
+            # already for a login from the dashboard.
+            return None
         wanted = effective_access.compute_policy_after(host.planned, host.current)
         if measure_openness(wanted) <= _measure_approved_openness(host):
             return None
@@ -85,16 +92,23 @@ class OpenedNames:
     def collect_lasting_bypasses(
         self, held: Sequence[GuardedChange], builder: PlanBuilder
     ) -> Mapping[str, tuple[str, Barrier]]:
-        """Return what each waiting host would bypass, so that the hold outlasts the other host."""
+        """Return the host and the protection that each waiting second name would bypass.
+
+        The register stores the result, so that a second name stays held even after the protected
+        host is removed.
+        """
         widened = collect_subject_ids(change for change in held if change.ignores_limit)
         bypasses = {}
         for name, resource in builder.resources.items():
-            # After a rename, the host's own login would be taken for that of the other host.
+            # This host has a login from the dashboard itself (`unmanaged`). The entry of a second
+            # name can have the other host's login in that same field, so after a rename pic would
+            # confuse the two.
             if resource.unmanaged.has_login:
                 continue
             entry = self._request.memory.register.hosts.get(name)
             bypass = self._find_bypass(name) if name in widened else None
-            # A failed read is no lasting reason to wait.
+            # If pic has only failed to read the other host's rules, the next run may succeed. So
+            # that reason is not stored.
             if bypass and Barrier.UNREAD_RULES not in bypass:
                 bypasses[name] = bypass
             elif resource.kept and entry and entry.second_name_of:
@@ -102,7 +116,7 @@ class OpenedNames:
         return bypasses
 
     def find_opened_behind_blocks(self, builder: PlanBuilder) -> set[str]:
-        """Return the blocked hosts that would be more open without the block than before it."""
+        """Return the blocked hosts that, once unblocked, would be more open than before."""
         opened = set()
         for name, resource in builder.resources.items():
             if not (self._has_dashboard and resource.spec.http.block_access):
@@ -120,7 +134,11 @@ class OpenedNames:
 
 
 def _measure_approved_openness(host: HostSubject) -> Openness:
-    """Return how open a host is, or was before its block."""
+    """Return how open a host may be without a new approval, apart from any block.
+
+    A host that has opened while it was blocked counts as not open, so that lifting its block is
+    checked like any other opening.
+    """
     if host.entry.opened_behind_block:
         return Openness.NONE
     return _measure_unblocked_openness(host.approved)

@@ -1,4 +1,8 @@
-"""Measures how many strangers a second name lets into its application. No I/O."""
+"""Measures how far visitors without credentials, or strangers, get into a host. No I/O.
+
+The guard needs that if two hosts lead to one application. The more open host may then be a way
+around the protection of the other.
+"""
 
 from enum import IntEnum
 

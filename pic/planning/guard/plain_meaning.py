@@ -1,4 +1,13 @@
-"""Says whether a widening goes further than the plain meaning of its annotation. No I/O."""
+"""Says whether an edit of an annotation lets in more visitors than it plainly says. No I/O.
+
+`pic:autoApprove` deploys a *widening*, a change of access that may let in someone new, if an edited
+annotation asks for it. But `sso: "false"` says nothing about a password that the host would lose
+too, and a slip in a list of rules can open a whole folder. For such a case, this module returns an
+*objection*: a reason why the setting does not approve the change.
+
+Pangolin applies the first rule that matches a request. `allow` skips the login, `pass` sends the
+visitor to the login, and `deny` refuses the request.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -29,8 +38,8 @@ _KINDS_OF_EXCEPTIONS = ("ip", "cidr", "path")
 
 
 def find_excess(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> Objection | None:
-    """Return why no annotation can approve a widening; None if one can."""
-    # Under a shared policy, pic writes nothing but the block.
+    """Return why a widening goes beyond what any annotation can ask for; None if it does not."""
+    # If a shared policy in Pangolin decides who gets in, pic writes nothing but the block.
     if before.shared and widening.part is not Part.BLOCKED:
         return PlainObjection.SHARED_POLICY
     adds_sso = widening.part is Part.SSO and not widening.ends_login
@@ -64,8 +73,10 @@ def find_doubted_loss(
             return OpenedFolder(rule, replacement)
     older_doubts = list(rule_doubts.find_doubts(before.rules, has_login=before.has_login))
     for doubt in rule_doubts.find_doubts(wanted.rules, has_login=wanted.has_login):
-        # An ending that lacks IPv6 still refuses IPv4. So that older doubt must not excuse an edit
-        # after which no request gets to the ending at all.
+        # A doubt that the old list raised too does not count against the edit, with one exception.
+        # A list that ends with `deny cidr 0.0.0.0/0` is doubted because it forgets IPv6, but it
+        # still refuses IPv4. That old doubt must not excuse a new one of another kind, for example
+        # that no request gets to this last rule at all.
         excuses = [old for old in older_doubts if doubt.is_about_ending or not old.is_about_ending]
         doubted_before = {rule for old in excuses for rule in old.rules}
         if not doubted_before.issuperset(doubt.rules):
@@ -76,7 +87,10 @@ def find_doubted_loss(
 def _find_rule_without_star(
     lost: AccessRule, old: Rules, wanted: AccessPolicy
 ) -> AccessRule | None:
-    """Return the new rule for `X` that has replaced one for `X/*`, if that opens the folder."""
+    """Return the new rule for `/admin` that has replaced `lost`, a rule for `/admin/*`.
+
+    The same goes for any other folder. The result is None unless that edit opens the folder.
+    """
     # A list may have both forms. Without a login, `pass` lets everyone into the folder.
     shutting_actions = (DENY, PASS) if wanted.has_login else (DENY,)
     if any(replace(lost, action=action) in wanted.rules for action in shutting_actions):
@@ -96,14 +110,19 @@ def has_allow_rule(policy: AccessPolicy) -> bool:
 
 
 def _find_excess_of_rules(before: AccessPolicy, wanted: AccessPolicy) -> Objection | None:
-    """Return how new rules let strangers in, or None. Neither policy has a block."""
+    """Return how new rules admit more visitors than they seem to, or None.
+
+    The caller has taken any block out of both policies.
+    """
     if ambiguous := _find_ambiguous_exception(before.rules, wanted.rules):
         return AmbiguousPathRule(ambiguous)
     if wanted.has_login:
         for rule in rule_proof.list_new_allow_rules(before.rules, wanted.rules):
             if rule.concerns_everyone or rule.match not in _KINDS_OF_EXCEPTIONS:
                 return BroadAllowRule(rule)
-    # An allow list that replaces a login and lacks its `deny` rules is a mistake.
+    # An allow list that replaces a login but lacks its final `deny` rules leaves the host public,
+    # which is a mistake. So a list with an `allow` is compared with the whole old policy, including
+    # its login. For any other list, only the effect of the changed rules counts.
     reference = before if has_allow_rule(wanted) else replace(wanted, rules=before.rules)
     if measure_coverage(wanted) < measure_coverage(reference):
         return PlainObjection.RULES_ADMIT_STRANGERS
@@ -113,7 +132,10 @@ def _find_excess_of_rules(before: AccessPolicy, wanted: AccessPolicy) -> Objecti
 
 
 def _find_ambiguous_exception(old: Rules, new: Rules) -> AccessRule | None:
-    """Return an `allow` or `pass` with an ambiguous path that is new, or gets further requests."""
+    """Return an `allow` or `pass` rule with an ambiguous path that gets more requests than before.
+
+    That is so if the rule is new, or if a stricter rule no longer stands above it.
+    """
     for position, rule in enumerate(new):
         if rule.action == DENY or not rule.is_ambiguous:
             continue

@@ -8,7 +8,7 @@ from pic.planning.ownership import moves
 
 
 def find_host_move(host: HostSubject) -> HostMove | None:
-    """Return the move that the plan makes; None if the host stays."""
+    """Return a host's planned move to another namespace; None if the host stays where it is."""
     planned = host.planned
     if planned is None or not host.has_planned_move:
         return None
@@ -16,13 +16,15 @@ def find_host_move(host: HostSubject) -> HostMove | None:
     new_tenants: tuple[str, ...] = ()
     old_access = host.approved
     new_access = effective_access.compute_policy_after(planned, host.current)
-    # Behind a Gateway, the owners are the tenants, and not the namespace of the object.
+    # Behind a Gateway, a host is owned by the namespaces of its routes (`tenants`), and not by the
+    # namespace that has its resource.
     if moves.changes_owners(host.entry, planned):
         old_owners = host.registered_owners
         new_tenants = planned.tenants
     elif host.live:
-        # What the owners take away is gone during the hold. The move is measured from there, so
-        # that the next run finds the same digest.
+        # The owners stay, and access that they take away ends even while the move waits for an
+        # approval. So the old access is taken without it. Otherwise the next run would find another
+        # old access, and the digest that approves the move would change.
         old_access = restrict_policy(old_access, new_access)
     return HostMove(
         subject=host,
@@ -36,7 +38,7 @@ def find_host_move(host: HostSubject) -> HostMove | None:
 
 
 def find_record_move(record: RecordSubject) -> RecordMove | None:
-    """Return the move that the plan makes; None if the record stays."""
+    """Return a DNS record's planned move to another namespace; None if it stays where it is."""
     if record.planned is None or not record.has_planned_move:
         return None
     owner = record.planned.owners[0]

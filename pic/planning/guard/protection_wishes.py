@@ -1,7 +1,9 @@
-"""Finds what else asks to protect a host whose source says `sso: "false"`. No I/O.
+"""Finds signs that a host with `sso: "false"` is still meant to be protected. No I/O.
 
-Whoever replaces SSO with another protection writes `sso: "false"` too. If that protection has no
-effect, for example because its name is guessed, the host must not lose its login unasked.
+`pic:autoApprove` takes `sso: "false"` as a deliberate end of the login. But whoever replaces SSO
+with another protection writes `sso: "false"` too. If that protection has no effect, for example
+because the user has guessed the name of its annotation, the host would become public by mistake. So
+any such *wish* for protection keeps the setting from approving the change.
 """
 
 from collections.abc import Iterator, Sequence
@@ -38,13 +40,14 @@ def find_wish(
     *,
     drops_requirement: bool,
 ) -> Objection | None:
-    """Return a wish for protection; None if there is none. It ignores `sso`.
+    """Return a sign that a host should stay protected, apart from `sso`; None if there is none.
 
     Args:
         planned: The host that would lose its login.
         sources: Its Ingresses, routes and Gateways.
         wanted: The access that it would get.
-        virtual_host: What its proxy serves; None if it leads to no proxy.
+        virtual_host: The routes and filters that an ingress controller or Gateway serves for the
+            host; None if the host leads straight to its Services.
         drops_requirement: Whether the same edit deletes `require-login`.
     """
     if planned.requires_login:
@@ -73,7 +76,7 @@ def _find_unapplied_keys(source: Ingress) -> Iterator[Misplaced]:
 def _find_foreign_protections(
     source: Ingress, virtual_host: "VirtualHost | None"
 ) -> Iterator[Misplaced]:
-    """Yield the annotations and policies of other tools that may keep strangers out."""
+    """Yield the annotations and policies of other tools that may be meant to keep visitors out."""
     foreign = foreign_annotations.read(source.annotations)
     every = (*foreign, *lost_annotations.find_implied_protections(source, foreign))
     # Behind Traefik, pic has read the Middlewares, and so knows if they only set headers.
@@ -85,7 +88,8 @@ def _find_foreign_protections(
         if not is_harmless and lost_annotations.may_keep_strangers_out(protection):
             yield protection
     if virtual_host is None:
-        # Pangolin's requests go past the Gateway, and so past its policies.
+        # Pangolin sends requests straight to the Service, so the policies and filters of the
+        # Gateway never apply.
         for proxy_filter in source.filters:
             if proxy_filter.kind is not FilterKind.HARMLESS:
                 yield Misplaced(proxy_filter.name)

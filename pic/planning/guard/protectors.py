@@ -1,10 +1,17 @@
-"""Finds the sources that have a say in a kept or held host, and narrows the host by them.
+"""Lets Ingresses, routes and Gateways restrict a host whose other changes are not deployed.
 
-Such a source may no longer get the host, for example because it has lost its class, or because
-`pic:hostPolicy` has dropped the host. It can still protect the host, and so can the Gateways that
-the host was published through. Another namespace can only if it is about to get the host at that
-Gateway. Behind a proxy, pic may not know the owner in a rebuilt cluster. Then a source that names
-the same proxy can close the host, but gives it no way in of its own.
+A deployed (*live*) host is *kept* as it is if its Ingress is broken, and a risky change of it is
+*held* until a user approves. Its owner must still be able to lock someone out meanwhile. This
+module finds the *sources* (Ingresses and routes) and the Gateways whose annotations count for that.
+`hosts.narrowing` then *narrows* the host: it takes away the access that they no longer grant.
+
+A source counts even if it no longer gets the host, for example because it has lost its class, or
+because `pic:hostPolicy` has dropped the host. So do the Gateways that the host was published
+through. A source of another namespace counts only if it is about to get the host at such a Gateway.
+
+In a rebuilt cluster, pic may not know which namespace owns a host. If that host leads to a *proxy*,
+which is an ingress controller or a Gateway, any source that names the host and uses that proxy can
+restrict the host. Such a source cannot add a way in of its own.
 """
 
 from collections import defaultdict
@@ -35,9 +42,13 @@ def narrow_waiting_hosts(
     desired: Desired,
     held_hosts: Collection[str],
 ) -> set[str]:
-    """Narrow each live host that is kept or has a held change. Return those that admit nobody.
+    """Narrow each live host that is kept or has a held change.
 
-    Ports have no access to narrow, and a withheld host is blocked anyway.
+    Return the hosts that have nobody left on an email whitelist that is their only login. The
+    caller must block those.
+
+    Ports are skipped, since they have no access to narrow. So are the hosts in `builder.withheld`,
+    which the guard blocks anyway.
     """
     protectors = Protectors(request, desired)
     admitting_nobody = set()
@@ -45,7 +56,8 @@ def narrow_waiting_hosts(
         if not (resource.kept or name in held_hosts) or resource.port or name in builder.withheld:
             continue
         host = hosts.find_live(name)
-        # A private host that pic cannot list is kept without being declared (`adopts`).
+        # If pic cannot list Pangolin's private resources, a private host is kept but not declared,
+        # so there is nothing to narrow. `adopts` is false for such a host.
         if host is None or host.live is None or host.is_moved_by(resource) or not resource.adopts:
             continue
         sources = protectors.find_deciding_sources(host)
@@ -61,7 +73,10 @@ def narrow_waiting_hosts(
 
 
 def _without_longer_lists(narrowed: Resource, kept: Resource) -> Resource:
-    """Return a narrowed host without the lists that would need more room in the register."""
+    """Return a narrowed host with the old version of each list that has grown longer.
+
+    The register, the ConfigMaps in which pic stores each host's access, has no room for more.
+    """
     new = narrowed.spec.policy
     old = kept.spec.policy
     longer = [
@@ -90,7 +105,7 @@ class Protectors:
         self._gateways = {str(gateway.about): gateway for gateway in gateways}
 
     def find_deciding_sources(self, host: HostSubject) -> list[Ingress]:
-        """Return the Ingresses, routes and Gateways whose annotations take access from a host."""
+        """Return the Ingresses, routes and Gateways whose annotations may restrict a host."""
         sources = self._find_claimants(host)
         gateway_names: Collection[str] = host.entry.gateways
         if sources:
@@ -100,7 +115,8 @@ class Protectors:
                 *list_parent_gateways(sources, self._settings),
             }
         gateways = [self._gateways[name] for name in sorted(self._gateways.keys() & gateway_names)]
-        # A source that has left the host still decides if no other source asks for its login.
+        # pic has given the host a login, but none of these objects asks for one. The login may come
+        # from a source that no longer gets the host, so such a source still decides.
         has_former_login = host.entry.declared.has_login and not any(
             access_merge.asks_for_login(selection.parse_options(source, self._settings))
             for source in (*sources, *gateways)
@@ -124,7 +140,11 @@ class Protectors:
         return not (host.is_moved_by(host.planned) or host.find_foreign_secrets())
 
     def _find_claimants(self, host: HostSubject) -> list[Ingress]:
-        """Return the readable sources that get a host. While it moves, only the owner's count."""
+        """Return the readable sources to which planning gives a host.
+
+        While the host is to move to another namespace, or to use a Secret of one, only the sources
+        of its present owner count.
+        """
         winners = self._desired.claimants.get(host.id)
         claimants = filter(None, map(self._sources.get, winners.keys if winners else ()))
         if self._is_claimed_by_owner(host):
@@ -134,7 +154,8 @@ class Protectors:
     def _find_former_sources(self, host: HostSubject) -> list[Ingress]:
         """Return the owner's sources that do not get a host, but have had it or ask for it.
 
-        One that has lost the host and all its access annotations says no more than a deleted one.
+        A source that has lost the host and has no access annotations left is omitted, as if it were
+        deleted.
         """
         recorded = host.entry.recorded_sources
         sources = []
@@ -149,7 +170,7 @@ class Protectors:
     def find_sources(self, host: HostSubject) -> list[Ingress]:
         """Return the sources that may add protection to a host.
 
-        Those are the sources that its live object came from, and each source that names the host
+        Those are the sources that the deployed host came from, and each source that names the host
         and may own it.
         """
         naming = (
@@ -159,7 +180,8 @@ class Protectors:
         )
         owners = host.live.sources if host.live else ()
         recorded = (self._sources.get(owner.about.key) for owner in owners)
-        # The live object names only one source, and behind a Gateway none.
+        # The deployed resource names only one source, and behind a Gateway none. The host's entry
+        # in the register has a hash of each source.
         siblings = filter(None, map(self._sources_by_hash.get, host.entry.recorded_sources))
         of_owners = (source for source in siblings if source.namespace in host.owners)
         return _without_repeats((*filter(None, recorded), *naming, *of_owners))
@@ -167,9 +189,10 @@ class Protectors:
     def _may_own(self, source: Ingress, host: HostSubject) -> bool:
         """Say whether a source is in an owner's namespace, or could adopt a host that has no owner.
 
-        The owner is unknown if pic has lost its register, and knows the host only by its marker
-        (`is_inferred`). While pic waits for the host's source (`is_awaited`), any source that uses
-        the host's proxy could adopt the host.
+        The owner is unknown if pic has lost its register, and recognises the host only by the
+        identifier or label of its resource (`is_inferred`). While pic waits for the host's source
+        to be applied again (`is_awaited`), any source that uses the host's proxy could adopt the
+        host.
         """
         if source.namespace in host.owners or self._is_next_owner_at_gateway(source, host):
             return True
@@ -204,7 +227,8 @@ class Protectors:
         )
         if not settings_allow_move:
             return False
-        # Only a host behind a Gateway has `tenants`, and its first owner is that Gateway.
+        # Only a host behind a Gateway has `tenants`, the namespaces that own it. The first of the
+        # planned resource's `owners` is then the Gateway.
         return bool(host.entry.tenants) and str(planned.owners[0].about) in host.entry.gateways
 
     def find_gateways(self, host: HostSubject) -> list[Ingress]:
@@ -230,7 +254,7 @@ class Protectors:
 
     @cached_property
     def _sources_by_hash(self) -> Mapping[str, Ingress]:
-        """All Ingresses and routes, by the key that the register has for them."""
+        """All Ingresses and routes, by the short hash under which the register stores them."""
         return {hash_source(source.about): source for source in self._sources.values()}
 
     @cached_property

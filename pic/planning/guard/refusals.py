@@ -1,9 +1,15 @@
-"""Refuses a whole run where nothing can be judged host by host.
+"""Refuses a whole run if its problem cannot be judged host by host.
 
-That is so on another cluster, with the register of another stack, and where no host would survive.
-A change that is dangerous for one host alone is held instead (`pic.planning.guard.judge`). The
-digest of a refusal lifts only that refusal: every held change stays held. No digest allows another
-cluster.
+pic refuses a run if it has read another cluster than the stack's, or if the run would remove all
+hosts or all DNS records. It also refuses if it cannot tell or record which hosts the stack owns,
+for example because another stack has written its register, the ConfigMaps that list those hosts.
+
+A change that is dangerous for one host alone is *held* instead: only that change waits for an
+approval (`pic.planning.guard.judge`).
+
+A user allows such a removal by passing the run's *digest*, a hash of its changes, to
+`--acknowledge`. That digest lifts only the refusal, and every held change stays held. No digest
+allows a run on another cluster.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -49,8 +55,9 @@ def check_run(
         changes: The changes that the run would make.
         settings: Has the limits and the digests that the run was given.
         approval: Returns the command that approves a digest.
-        closed: The hosts that the run has narrowed in spite of the refusal.
-        is_destroy: Whether the user has asked for the removal, so that it needs no cause.
+        closed: The hosts whose access the run has restricted in spite of the refusal.
+        is_destroy: Whether the user has asked to remove everything. The message then does not
+            advise them to look for the cause.
 
     Raises:
         RefusedError: The guard refuses. The message has every reason, its numbers and the next
@@ -140,7 +147,7 @@ def _format_approvable_refusals(
 ) -> str:
     """Return the text of some refusals that an approval lifts, which ends with its command.
 
-    `newly_protected` names the hosts that were narrowed in spite of the refusal.
+    `newly_protected` names the hosts whose access the run has restricted in spite of the refusal.
     """
     lines = list(reasons)
     if settings.acknowledge:
@@ -175,8 +182,8 @@ def check_cluster(cluster_id: str, settings: Settings, connection: str = "") -> 
 
 def _check_cluster_id(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
     """Yield a refusal if the cluster that was read is not the one in `pic:clusterId`."""
-    # On a wrong cluster, every object of the stack is missing. An engine that compares its state
-    # with that cluster ends with an empty state, so no approval allows it.
+    # On a wrong cluster, every object of the stack is missing. If Pulumi refreshed its state from
+    # that cluster, the state would end up empty. So no approval allows such a run.
     if settings.cluster_id and settings.cluster_id != cluster_id:
         what_to_check = f"{wording.name_setting('context')} and KUBECONFIG"
         # pic runs inside a user's Pulumi program, where a provider chooses the cluster.
@@ -194,9 +201,9 @@ def _check_cluster_id(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
 def _check_stack_identity(changes: Changes) -> Iterator[Refusal]:
     """Yield a refusal for each reason why this stack cannot tell or record which hosts it owns.
 
-    There are three: another stack has written the register, the namespace of the register is
-    missing, or another stack's resources in Pangolin have the same marker, by which pic tells which
-    stack has made a resource.
+    There are three. Another stack has written the register, or the namespace of the register is
+    missing. Or another stack puts the same marker into the identifiers of its resources in
+    Pangolin, so that pic cannot tell which of the two stacks has made a resource.
     """
     if changes.other_stack_id:
         yield Refusal(
@@ -231,7 +238,9 @@ def _check_total_removal(changes: Changes) -> Iterator[Refusal]:
     """Yield a refusal if the run would remove all hosts, and another for all DNS records."""
     # A wrong class, namespace or cluster usually causes such a plan, so no limit allows it.
     hosts = [live.host for live in changes.removed] + [move.live.host for move in changes.moved]
-    # `closing` has the hosts that this run would close, and `closed_count` counts earlier ones.
+    # pic closes a host, by a block, if its deletion would lose settings from Pangolin's dashboard.
+    # Such a host goes offline, so it counts as removed. `closing` has the hosts that this run would
+    # close, and `closed_count` counts those that earlier runs have closed.
     hosts += sorted(changes.closing.keys() - set(hosts))
     # A host that is closed already counts only if the run removes it, as `pic destroy` does.
     host_count = max(changes.live_count - changes.closed_count, len(hosts))
@@ -255,7 +264,8 @@ def _make_total_removal_refusal(
     `noun` is "host" or "DNS record". `has_holds` says whether the run holds any change.
     """
     if has_holds and len(removed) < live_count:
-        # Some removals are held, because pic has not seen their sources, which may still arrive.
+        # Some removals are held, because pic has not seen the Ingresses or routes of those names.
+        # They may still be applied, as in a rebuilt cluster.
         what = f"All {noun}s that pic has seen with a source"
     elif live_count == 1:
         what = f"The only live {noun}"

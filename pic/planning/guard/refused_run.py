@@ -1,6 +1,8 @@
-"""Keeps the hosts and records of a run that is refused for removing everything.
+"""Leaves all hosts and DNS records as they are, in a run that is refused for removing them all.
 
-Such a run must not stop an owner from keeping visitors out, so its hosts are narrowed afterwards.
+Such a run still deploys new protection, because the refusal must not stop an owner from blocking a
+host or locking a user out. So this module resets the plan to what is *live*, or deployed, and later
+steps of the guard add the restrictions that the annotations ask for.
 """
 
 from dataclasses import replace
@@ -22,7 +24,8 @@ def keep_live_forms(
     """Make `builder` declare each live host and DNS record as it is, and nothing else.
 
     A port is disabled if its Service asks for protection or is switched off. `builder.untouched`
-    gets the names whose register entries must not change.
+    gets the names whose entries must not change in the register, the ConfigMaps in which pic
+    remembers each host and DNS record.
     """
     plan = Plan(resources=tuple(builder.resources.values()))
     register = request.memory.register
@@ -60,9 +63,11 @@ def keep_live_forms(
 
 
 def _keep_host(host: HostSubject, builder: PlanBuilder) -> Hold:
-    """Return a live host as it is, but with its planned block.
+    """Return a live host as it is, but blocked if the plan blocks it.
 
-    That block may come from no annotation, but from a hold or from an address list at a proxy.
+    Later steps add the blocks that annotations ask for. But the planned block may have another
+    cause: a change that waits for an approval, or an address list of the host's ingress controller
+    or Gateway that Pangolin's requests would bypass.
     """
     kept = make_live_form_hold(host)
     planned = builder.resources.get(host.id)

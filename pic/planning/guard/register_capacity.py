@@ -1,7 +1,9 @@
 """Leaves out the changes that do not fit into the register, so that no write fails for its size.
 
-Each bucket of the register is a ConfigMap of at most 1 MiB. A host that pic cannot remember would
-have no guard, so it is not published. Entries that the register has stay in it.
+The register is where pic remembers the owner and the access of each host and DNS record, in one
+*entry* for each. The entries are spread over several ConfigMaps, called *buckets*, of at most 1
+MiB. Without an entry, pic could not notice that a host loses its login or changes its owner. So a
+new host that does not fit is not published. Entries that the register already has stay in it.
 """
 
 from collections import Counter
@@ -35,18 +37,18 @@ _SMALL_SHARE_BYTES = 32_000
 # Room for the fields that any entry may gain: a login, a block, the time and cause of a removal.
 _SPARE_BYTES = 100
 _PLAIN_ENTRY_BYTES = 1_500  # an entry with the longest names, and without access
-_SOURCE_BYTES = 350  # the most that the annotations of one source add to an entry
+_SOURCE_BYTES = 350  # the most that the annotations of one Ingress or route add to an entry
 _USER_ID_BYTES = 18  # Pangolin's 15 characters, as an item of a list
 _FORMER_NAME_BYTES = 200
-_LIST_ITEM_BYTES = 64  # about what one tenant, or one approval at a proxy, adds to an entry
+_LIST_ITEM_BYTES = 64  # about what one owning namespace, or one approved route, adds to an entry
 
 
 def fit_into_register(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desired:
     """Return the desired state without the changes that do not fit into the register.
 
-    Each bucket is a ConfigMap of at most 1 MiB. This builds the register on trial, and measures
-    each bucket. A new host or record that does not fit is dropped, and a changed one stays as it
-    is. Its sources get a notice.
+    This builds the register on trial, and measures each bucket. A new host or record that does not
+    fit is dropped, and a changed one stays as it is. The Ingresses or routes that ask for it get a
+    notice.
     """
     if not _may_be_full(request, desired):
         return desired
@@ -103,15 +105,17 @@ def fit_into_register(request: PlanRequest, desired: Desired, notices: NoticeLog
 def _revert_host(
     resources: dict[str, Resource], host: str, stored_entry: AnyEntry | None, inventory: Inventory
 ) -> Resource:
-    """Replace a host in `resources` by its live form, or drop it. Return the desired resource.
+    """Reset a host in `resources` to what is deployed, or drop it. Return the desired resource.
 
-    The live form still gets a requested login or block, since each entry has spare bytes for them.
+    The deployed form still gets a requested login or block, since each entry has spare bytes for
+    them.
     """
     wanted = resources.pop(host)
     if live_objects := inventory.get_own_objects(host):
         kept = make_live_form(live_objects[0])
-        # A resource in Pangolin names no owners, so the source in the stored entry stays the owner.
-        # An owner's `entry` is its kind and name, such as `Ingress/web`.
+        # A resource in Pangolin does not say which Ingress or route it comes from, so the one in
+        # the stored entry stays its owner. `owner.entry` is that object's kind and name, such as
+        # `Ingress/web`.
         old_source = (stored_entry.namespace, stored_entry.source) if stored_entry else None
         owners = kept.owners or tuple(
             owner for owner in wanted.owners if (owner.namespace, owner.entry) == old_source
@@ -139,13 +143,14 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
     """Say whether a bucket may be full. This cheap estimate saves most runs the exact check.
 
     Each host counts as the longest possible entry without access settings, and each record as half
-    of that. A host's access settings, its tenants and the protection that others have set are
-    added.
+    of that. The estimate then adds the parts that can be long, such as a host's access settings,
+    its owning namespaces and the protection that others have set in Pangolin's dashboard.
     """
     register = request.memory.register
     extra_bytes: Counter[str] = Counter()
-    # An entry lists the namespaces that own a host behind a Gateway (`tenants`), and the approvals
-    # at its proxy (`shared`).
+    # An entry lists the namespaces that own a host behind a Gateway (`tenants`). It also lists the
+    # routes and filters that a user has approved at the host's ingress controller or Gateway
+    # (`shared`).
     stored = [
         (entry.host, entry.access, (*entry.tenants, *entry.shared))
         for entry in register.hosts.values()
@@ -189,8 +194,9 @@ def _split_fixed_and_optional(
     """Return the entries that a bucket gets in any case, and the changes that can be left out.
 
     A change is a pair: the new entry, and the stored one or None. A change can be left out if it
-    adds an entry, or alters a field that may be long. That never applies to a removed subject, a
-    held host, or a live host that has no stored entry.
+    adds an entry, or alters a field that may be long. That never applies to a removed host or
+    record, to a host that stays as it is deployed anyway (`kept`), or to a deployed host that has
+    no stored entry.
     """
     register = request.memory.register
     fixed: list[AnyEntry] = []
@@ -202,7 +208,7 @@ def _split_fixed_and_optional(
             is_optional = False
         elif isinstance(entry, HostEntry):
             old = register.hosts.get(entry.host)
-            # A live host needs an entry in any case.
+            # A host that is deployed already needs an entry in any case.
             is_unregistered = old is None and bool(inventory.get_own_objects(entry.host))
             is_optional = not (resources[entry.host].kept or is_unregistered)
         else:
@@ -279,7 +285,8 @@ def _measure_bucket(fixed: list[AnyEntry], changes: list[EntryChange], count: in
     made = changes[:count]
     left_out = changes[count:]
     entries = [*fixed, *(new for new, _ in made), *(old for _, old in left_out if old)]
-    # Each present entry keeps spare room for a later login, block or removal.
+    # Each entry that is not of a removed host or record keeps spare room for a later login, block
+    # or removal.
     reserved = _SPARE_BYTES * sum(not entry.gone for entry in entries)
     return bucket_data.count_bytes(bucket_data.serialise(Bucket(), entries)) + reserved
 

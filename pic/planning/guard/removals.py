@@ -1,9 +1,12 @@
-"""Applies the limit on removals, over a window of time, to each namespace and to all of them.
+"""Limits how many hosts or DNS records pic removes without an approval in a window of time.
 
-Removals that come one by one count like removals that come at once. One namespace cannot use up
-the allowance of the others, because it counts towards the total only up to its own limit.
+Each namespace has a limit, and so has the whole stack. A removal over a limit is *held*: it waits
+for a user's approval. Removals that come one by one within `pic:removalWindow` count like removals
+that come at once. A namespace counts towards the stack's total only up to its own limit, so that it
+cannot use up the allowance of the others.
 
-The earlier removals come from the entries of the register.
+The earlier removals come from the register, pic's ConfigMaps. The entry of a host or record stays
+there for a while after its removal, and says when and why it was removed.
 """
 
 from collections import Counter
@@ -27,7 +30,7 @@ class Excess:
     """A limit that removals exceed.
 
     Attributes:
-        count: The planned and the recent removals that count towards it.
+        count: The planned and the recent removals that count towards the limit.
         namespace: Whose limit it is; empty for that of the whole stack.
     """
 
@@ -45,15 +48,17 @@ def find_excess_removals(
 ) -> dict[Removal, Excess]:
     """Return the removals that must be held, each with the limit that it exceeds.
 
-    A namespace over its own limit has all its removals held. If the other removals and the
-    recent ones together exceed the limit for the whole stack, every removal is held.
+    A namespace over its own limit has all its removals held. If the other removals and the recent
+    ones together exceed the limit for the whole stack, every removal is held.
 
     Args:
         removals: The removals that pic would make now: either of hosts or of DNS records.
         entries: The register's entries of the same kind.
         memory: Has the limits and the time.
-        live: How many of that kind each namespace has live. It counts if the register has fewer.
-        returning: The names that their owners ask for. Their earlier removals no longer count.
+        live: How many of that kind each namespace has deployed. A limit can be a share of all hosts
+            or records, and uses this number if the register has fewer.
+        returning: The names that their owners ask for again. Their earlier removals no longer
+            count.
     """
     # A name that is removed again counts only once.
     ignored_names = {*returning, *(removal.name for removal in removals)}
@@ -98,8 +103,9 @@ def find_excess_removals(
 def select_counted_removals(entries: Iterable[AnyEntry], memory: Memory) -> list[AnyEntry]:
     """Return the entries that pic has removed within `pic:removalWindow` and that limits count.
 
-    Removals by Kubernetes, by the owner or with an approval do not count. Neither do those in
-    preview environments, the namespaces of `pic:ephemeral`.
+    A removal does not count if Kubernetes has made it, if a user has approved it, or if the owner
+    has asked for it, for example by disabling the Ingress. Neither does a removal in a preview
+    environment, which is a namespace of `pic:ephemeral`.
     """
     window = memory.limits.settings.removal_window
     return [
@@ -114,8 +120,8 @@ def select_counted_removals(entries: Iterable[AnyEntry], memory: Memory) -> list
 def get_removal_time(entry: AnyEntry) -> str:
     """Return when a host or record was removed; empty if it is exposed.
 
-    A host that pic has closed in place of deleting it counts as removed from then on, and not again
-    when it is deleted.
+    pic blocks a host in place of deleting it if it has settings from Pangolin's dashboard. Such a
+    `closed` host counts as removed from the time of the block, and not again when it is deleted.
     """
     if isinstance(entry, HostEntry) and entry.closed:
         return entry.closed

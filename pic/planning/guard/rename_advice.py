@@ -1,4 +1,13 @@
-"""Finds the waiting names under which the owner of a closed host could keep its resource."""
+"""Guesses the new name of a host whose deletion waits for an approval, for the advice to the user.
+
+Say that an Ingress changes wiki.example.com to docs.example.com, and that the old host has a
+password from Pangolin's dashboard. pic *closes* the old host: it blocks the host in place of
+deleting it. The new host *waits*, unpublished, because it would lack the password. The user loses
+nothing by changing the old resource's domain in the dashboard instead, so pic's message advises
+that, and names docs.example.com.
+
+A *source* is the Ingress or route that asks for a host.
+"""
 
 from collections.abc import Sequence
 
@@ -28,7 +37,7 @@ def find_new_names(
 def _find_waiting_names(
     request: PlanRequest, desired: Desired, builder: PlanBuilder
 ) -> list[tuple[str, Ref]]:
-    """Return each new host that is held or lacks its login, with a source that asks for it."""
+    """Return each new host that waits for an approval or for a required login, with a source."""
     asked = [(host, asking.source) for host, asking in desired.protection_requests.items()]
     for resource in desired.resources:
         owners = [owner.about for owner in resource.owners]
@@ -46,7 +55,10 @@ def _find_source(host: Subject) -> Ref:
 def _guess_new_names(
     host: Subject, waiting: Sequence[tuple[str, Ref]], request: PlanRequest
 ) -> list[str]:
-    """Return the waiting names of a closed host's source, or of its owners if that is gone."""
+    """Return the waiting names that the source of a closed host asks for.
+
+    If that source is deleted, all waiting names of the namespaces that own the host count.
+    """
     candidates = [(name, source) for name, source in waiting if source.namespace in host.owners]
     old_source = _find_source(host)
     if candidates and any(source.about == old_source for source in request.snapshot.ingresses):

@@ -1,11 +1,18 @@
-"""Lets a renamed host inherit the register's entry of its old name.
+"""Gives a renamed host the history of its old name, so that the guard notices lost protection.
 
-Pangolin gets a new resource for a new name, without the protection of the old one. With the old
-entry as its history, the new name is judged like a host that returns, in this run and in later
-ones. The new name may come many runs after the old one has left.
+If an Ingress changes wiki.example.com to docs.example.com, Pangolin gets a new resource, without
+the protection of the old one. The guard compares each host with its *entry* in the register, the
+ConfigMaps in which pic remembers owners and access. A new name has no entry, so nothing would seem
+lost.
 
-A new public host that is no rename may still be a second name of another host (`second_names`). It
-inherits only a login, and only as long as it would be public.
+This module therefore copies the old name's entry to the new name, as the entry of a removed
+(`gone`) host. The guard then judges docs.example.com like a host that returns, in this run and in
+later ones, and can *hold* it until a user approves. The new name may appear many runs after the old
+one was removed. The copies go into `request.memory`, which is this run's view of the register.
+
+A new public host that is no rename may still be a *second name*: it shares a source (an Ingress or
+route) or a backend with a protected host, and so is a way around that protection (`second_names`).
+A second name inherits only a login, and only as long as it would be public.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -34,10 +41,11 @@ from pic.planning.ownership.plan_request import PlanRequest
 def with_inherited_entries(
     request: PlanRequest, removed: Sequence[str], desired: Desired, inventory: Inventory
 ) -> PlanRequest:
-    """Return a request whose memory has a gone entry for each renamed host with a protection.
+    """Return a request in which each new name of a protected host has the old name's entry.
 
-    `removed` has the hosts of the register that no source gets, whether they are live, closed or
-    gone. A new host is the rename of one that had the same source and, if it is known, backend.
+    `removed` has the hosts of the register that no source gets any more, whether they are still
+    online, blocked in place of being deleted, or deleted. A new host is the rename of such a host
+    if both have the same source and, where the old backends are known, share a backend.
     """
     memory = request.memory
     hosts = dict(request.memory.register.hosts)
@@ -58,7 +66,9 @@ def with_inherited_entries(
             and _has_backend(new, inventory.get_own_objects(entry.host), request.snapshot)
         ]
         if old_names and not _have_successors(old_names, request, desired, inventory):
-            # Protection from the dashboard comes first, since no annotation brings it along.
+            # Of several old names, prefer one with protection from Pangolin's dashboard
+            # (`unmanaged`), since no annotation carries that over to the new name. Then prefer the
+            # one that was removed last.
             old = max(
                 old_names,
                 key=lambda entry: (entry.unmanaged != OPEN, _estimate_removal_time(entry, memory)),
@@ -70,10 +80,13 @@ def with_inherited_entries(
 def with_bypassed_logins(
     request: PlanRequest, desired: Desired
 ) -> tuple[PlanRequest, frozenset[str]]:
-    """Return a request in whose memory each new public host has the login that it would bypass.
+    """Return a request in which each new second name has an entry with the login it would bypass.
 
-    The hold stores that entry, so the new host still waits after the other host is removed. The
-    second result has the hosts whose rules the first depends on.
+    The guard then sees a host that would lose a login, and holds it. The register stores that
+    entry, so the new host still waits after the protected host is removed.
+
+    The second result has the hosts that the new ones may be second names of. Their rules decide
+    whether they are protected, so the run has to read those rules.
     """
     memory = request.memory
     hosts = dict(memory.register.hosts)
@@ -83,7 +96,9 @@ def with_bypassed_logins(
             continue
         last = memory.find_last_entry(new.host)
         is_public = measure_openness(new.spec.policy) is not Openness.NONE
-        # A failed read is no lasting reason to wait.
+        # An earlier run may have held this host only because it failed to read the other host's
+        # rules. That is no lasting reason, so the inherited login is dropped and the question is
+        # decided again. The login is also dropped once the host would not be public.
         was_unread = last is not None and last.bypassed is Barrier.UNREAD_RULES
         if last and last.second_name_of and (was_unread or not is_public):
             without_login = last.unmanaged.with_parts_from(OPEN, LOGINS)
@@ -103,8 +118,9 @@ def _with_entries(request: PlanRequest, hosts: Mapping[str, HostEntry]) -> PlanR
 
 
 def _make_second_name_entry(bypass: Bypass, new: Resource, memory: Memory) -> HostEntry:
-    """Return a gone entry for a second name, with the login of the other host."""
-    # The host's own rules need no second approval, unless they defeat a login of its own.
+    """Return an entry by which a second name looks like a removed host with the bypassed login."""
+    # The entry gets the new host's own rules, so that they do not show as a further change to
+    # approve. That is not so if the host has a login, since its rules then let visitors skip it.
     rules = None if new.spec.policy.has_login else new.spec.access.rules
     without_login = HostEntry(
         new.host,
@@ -129,15 +145,18 @@ def _find_protected_entries(
     for host in removed:
         entry = memory.register.hosts[host]
         if entry.gone_by is GoneBy.RENAMED and not inventory.get_own_objects(host):
-            continue  # Its resource has taken the protection along to its new name.
+            # Someone has renamed the resource in Pangolin's dashboard, so it has kept its
+            # protection under the new name.
+            continue
         live_objects = inventory.get_own_objects(host)
         if live_objects and live_objects[0].is_observed:
             entry = with_protection_by_others(
                 entry, effective_access.compute_approved_policy(entry, live_objects)
             )
         elif live_objects and not (entry.proxy and entry.proxy.logins):
-            continue  # pic sees no dashboard behind an operator's object.
-        # A hold makes a login from the dashboard pic's own, so every protection counts.
+            continue  # An operator hides the settings from Pangolin's dashboard.
+        # During a hold, pic may record a login from the dashboard as if pic had set it. So every
+        # protection in the entry counts, and not only that from the dashboard.
         if memory.remembers_protection(entry):
             yield entry
 
@@ -153,7 +172,8 @@ def _have_successors(
     """Say whether the source of some removed hosts has since published as many new hosts.
 
     Their renames are then complete. If old.example.com has become wiki.example.com, a later
-    docs.example.com of the same Ingress is only a second name, and no rename.
+    docs.example.com of the same Ingress is no rename of old.example.com. It can only be a second
+    name.
     """
     memory = request.memory
     old = old_names[0]
@@ -176,32 +196,35 @@ def _have_successors(
 
 
 def _is_new(resource: Resource, request: PlanRequest) -> bool:
-    """Say whether no stack has a planned host now, so that it may be a renamed one."""
+    """Say whether no stack exposes the host of `resource` yet, so that it may be a new name."""
     if own := request.memory.find_last_entry(resource.host):
         return bool(own.gone)
-    # A host that takes the name of a server, such as Pangolin, is held only while it has no entry.
-    # So it must not inherit one. That hold shows the host's access anyway.
+    # A new host that takes the name of a server, such as Pangolin itself, needs an approval. The
+    # guard asks for that only while the host has no entry, so it must not inherit one. The message
+    # of that hold shows the host's access anyway.
     return servers.make_key(resource.host) not in server_names.index_servers_by_name(request)
 
 
 def _has_source(new: Resource, routes: Sequence[Ref], old: HostEntry) -> bool:
     """Say whether a source of the removed host `old` asks for the host `new`, with the same owners.
 
-    `routes` are the sources of `new` if it is behind a proxy. The register knows those of `old`
-    only by short hashes, which `hash_source` makes.
+    `routes` are the sources of `new` if that host leads to an ingress controller or a Gateway (a
+    `proxy`). The register knows the routes of such an old host only by short hashes, which
+    `hash_source` makes.
     """
     if moves.is_move(old, new):
         return False
     if old.proxy and any(hash_source(route) in old.proxy.sources for route in routes):
         return True
-    # Behind a Gateway, `source` is the Gateway, which all of its hosts share.
+    # Only a host behind a Gateway has `tenants`. Its `source` is the Gateway, which all hosts of
+    # that Gateway share, so it is no sign of a rename.
     return not old.tenants and any(owner.entry == old.source for owner in new.owners)
 
 
 def _has_backend(new: Resource, live_objects: Sequence[LiveResource], snapshot: Snapshot) -> bool:
     """Say whether a new host may reach a backend of a removed host, which has `live_objects`."""
     if not live_objects:
-        return True  # The old name is gone or was held itself, so its backends are unknown.
+        return True  # The old host is deleted or was never published: its backends are unknown.
     old_routes = reached.build_pathless_routes(live_objects[0].spec.targets, snapshot)
     new_routes = reached.build_pathless_routes(new.spec.targets, snapshot)
     to_other_backends = reach.find_gained_routes(old_routes, new_routes)
@@ -209,18 +232,20 @@ def _has_backend(new: Resource, live_objects: Sequence[LiveResource], snapshot: 
 
 
 def _make_inherited_entry(old: HostEntry, new: Resource, memory: Memory) -> HostEntry:
-    """Return a gone entry for a new host, with the owners and the protection of the old one.
+    """Return a `gone` entry for a new host, with the owners and the protection of the old one.
 
-    The new name may have an entry of its own that the guard needs, because the name was protected
-    or had other owners. That entry stays, and gets at most the protection from the dashboard.
+    The new name may have been in use before, and have an entry of its own. The guard needs that
+    entry if the name was protected or had other owners. That entry then stays, and inherits only
+    the old host's protection from the dashboard, if it has none itself.
     """
     last = memory.find_last_entry(new.host)
     if last and (memory.remembers_protection(last) or moves.is_move(last, new)):
         if last.unmanaged == OPEN:
             return replace(last, unmanaged=old.unmanaged)
         return last
-    # `since` and `serial` stay those of the new name. The digests that approve its held changes
-    # cover both, and `since` decides a conflict between stacks.
+    # `since` and `serial` stay those of the new name. Both go into the digests, the hashes with
+    # which a user approves the host's held changes. `since` also decides which stack gets a host
+    # that two stacks ask for.
     own = memory.register.hosts.get(new.host) or HostEntry(new.host, *new.key)
     return HostEntry(
         new.host,

@@ -1,8 +1,17 @@
-"""Notes which annotations a waiting host has lost, so that restoring one counts as an edit. No I/O.
+"""Notes which access a waiting host has lost, so that restoring it counts as an edit. No I/O.
 
-While a host is held or kept, the register keeps its old annotations, although runs take away what
-the sources no longer write. A rollback would then look like no edit at all. So the record of each
-source gets notes beside its old values. They end when the host's access is deployed in full.
+`pic:autoApprove` lets in new visitors only if an annotation was edited. To see edits, pic stores a
+*record* of the access annotations that it last deployed for each source (an Ingress, route or
+Gateway) of a host.
+
+A host *waits* while a change of it needs an approval, or while its source is broken. Its record
+then stays as it is, but runs still take away the access that the sources no longer grant. Say that
+an edit replaces the role `staff` with `guests`, and that `guests` needs an approval. `staff` is
+locked out at once. If the user rolls the edit back, the annotation equals the record again, so
+letting `staff` back in would look like no edit at all.
+
+So the record of each source gets notes beside its old values, which name the annotations that are
+no longer in force. The notes end when the host's access is deployed in full.
 """
 
 from collections.abc import Mapping
@@ -24,13 +33,13 @@ def note_revocations(
     before: AccessPolicy,
     after: AccessPolicy,
 ) -> AccessAnnotations:
-    """Return a record that names each annotation whose edit or deletion a run deploys.
+    """Return a record with a note of each annotation whose old value this run takes out of force.
 
     Args:
         recorded: The annotations with which the host's access was last deployed in full.
-        present: The annotations of those sources now, unless they are deleted or unread.
+        present: The annotations of those sources now. A deleted or unread source is missing.
         before: The access that pic has set before the run.
-        after: The access that it has set after the run.
+        after: The access that pic has set after the run.
     """
     noted = dict(recorded)
     for source, values in recorded.items():
@@ -39,7 +48,8 @@ def note_revocations(
             if values[name] in (SWITCH_OFF, SWITCH_IMPLIED, present.get(source, {}).get(name)):
                 continue
             deployed = getattr(after, _PARTS[name])
-            # An earlier release may have emptied the part without a note.
+            # An earlier release may have taken this access away without leaving a note. So a part
+            # that is empty counts too, even if this run does not change it.
             is_emptied = source in present and not deployed
             if is_emptied or deployed != getattr(before, _PARTS[name]):
                 revoked.add(name)
@@ -49,14 +59,18 @@ def note_revocations(
 
 
 def note_departure(recorded: AccessAnnotations) -> AccessAnnotations:
-    """Return the record of a host that no source asks for; empty if there is nothing to restore."""
+    """Return a record with a note that no source asks for the host any more.
+
+    After that note, only an exact rollback counts as an edit. The result is empty if the host has
+    lost no access that a rollback could restore.
+    """
     if not any(map(list_revoked, recorded.values())):
         return {}
     return {source: {**values, LEFT_NOTE: SWITCH_ON} for source, values in recorded.items()}
 
 
 def has_departed(recorded: AccessAnnotations) -> bool:
-    """Say whether a record is that of a host whose removal was held."""
+    """Say whether a record has the note of `note_departure`, left while a removal was waiting."""
     return any(LEFT_NOTE in values for values in recorded.values())
 
 
@@ -66,7 +80,7 @@ def list_revoked(values: Mapping[str, str]) -> list[str]:
 
 
 def without_notes(recorded: AccessAnnotations) -> AccessAnnotations:
-    """Return only the annotations of a record."""
+    """Return the annotations of a record without its notes."""
     return {
         source: {name: value for name, value in values.items() if name not in formats.NOTES}
         for source, values in recorded.items()
