@@ -7,7 +7,7 @@ for example because another stack has written its register, the ConfigMaps that 
 A change that is dangerous for one host alone is *held* instead: only that change waits for an
 approval (`pic.planning.guard.judge`).
 
-A user allows such a removal by passing the run's *digest*, a hash of its changes, to
+A user allows the removal of everything by passing the run's *digest*, a hash of its changes, to
 `--acknowledge`. That digest lifts only the refusal, and every held change stays held. No digest
 allows a run on another cluster.
 """
