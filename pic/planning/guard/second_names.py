@@ -1,12 +1,20 @@
-"""Finds the protection from Pangolin's dashboard that a newly public host would bypass. No I/O.
+"""Finds the protection from Pangolin's dashboard that a new public host would bypass. No I/O.
 
-Suppose that wiki.example.com has a password from the dashboard. A new docs.example.com of its
-namespace is a second name if the two share a source or a backend. Behind a proxy, namespace and
-backend are those of the route. Sources and backends are compared by the short hashes that the
-register stores. Each such hash covers the namespace.
+Suppose that an administrator has given wiki.example.com a password in Pangolin's dashboard. The
+password belongs to that one host. If the same namespace adds a public docs.example.com that leads
+to the same Service, visitors reach the wiki there without the password. pic calls docs.example.com
+a second name of wiki.example.com, and holds it: it stays offline until a user approves it.
 
-Pangolin's list shows the login methods and the addresses of every host, but not its rules. So the
-plan names the hosts that have a second name, and the run reads their rules and plans again.
+Two hosts count as names of one application if they share a backend or a source, which is the
+Ingress or HTTPRoute that asks for a host. If a host leads to a proxy (an ingress controller or a
+Gateway), the namespace and the backend of its route at that proxy count. Sources and backends are
+compared by short hashes, because that is how the register stores them. The register is the set of
+ConfigMaps in which pic keeps an entry for each host between runs. Each hash covers the namespace,
+so hosts of different namespaces do not match.
+
+Pangolin's list of resources shows the login methods and the backend addresses of every host, but
+not its access rules. So the plan names the hosts that have a second name, such as wiki.example.com,
+and the run reads their rules and plans again.
 """
 
 from collections.abc import Iterable
@@ -29,17 +37,22 @@ from pic.planning.ownership.next_register import make_entry_from_live
 from pic.planning.ownership.owner_kinds import USABLE
 from pic.planning.ownership.plan_request import PlanRequest
 
-# The guard holds a second name as a host that would lose a login. This one stands for any barrier
-# that is none, so that all of them give the same single change.
+# To hold a second name, pic pretends that it once had the login of the other host, so that
+# publishing it looks like the removal of a login, which needs an approval. If the other host is
+# protected by something else, such as an address allow list, there is no login to copy. This
+# made-up password is then used, so that every such protection leads to the same single held change.
 _STAND_IN_LOGIN = AccessPolicy(password="")
 
 
 @dataclass(frozen=True, slots=True)
 class Bypass:
-    """A live or closed host whose protection a second name would bypass.
+    """A host in Pangolin whose protection a second name would bypass.
+
+    The host may also be closed, which means that pic has blocked it in place of deleting it.
 
     Attributes:
-        login: The login that the second name inherits.
+        barrier: The kind of the protection, such as a login or an address allow list.
+        login: The login that the second name is treated as having had.
     """
 
     host: str
@@ -48,10 +61,11 @@ class Bypass:
 
 
 class SecondNames:
-    """Compares newly public hosts with this stack's hosts, and those that it takes over.
+    """Compares new public hosts with the hosts that this stack has in Pangolin, or takes over.
 
     Attributes:
-        first_names: The hosts of which `find_bypass` has seen a second name.
+        first_names: The existing hosts for which `find_bypass` has seen a second name, whether they
+            are protected or not. These are the hosts whose rules the run must read.
     """
 
     def __init__(self, request: PlanRequest, desired: Desired) -> None:
@@ -62,7 +76,11 @@ class SecondNames:
         self.first_names: set[str] = set()
 
     def find_bypass(self, new: Resource) -> Bypass | None:
-        """Return the first protected host, by name, of which `new` is a second name."""
+        """Return the protection that `new` would bypass as a second name; None if there is none.
+
+        Of several protected hosts, the first in alphabetical order counts. A host that is only
+        suspected of protection, because pic has failed to read its rules, comes last.
+        """
         if not self._hosts_by_hash:
             return None
         owners = new.tenants or (new.namespace,)
@@ -89,7 +107,9 @@ class SecondNames:
     def _hosts_by_hash(self) -> dict[str, list[LiveResource]]:
         hosts: dict[str, list[LiveResource]] = {}
         for live in self._request.snapshot.live:
-            # pic sees no dashboard through an operator, and a port has no protection.
+            # pic sees settings from the dashboard only if it reads the host from Pangolin itself
+            # (`is_observed`), and not from an operator's object. A TCP or UDP port has no
+            # protection, and a host without backends (`is_bare`) serves nothing.
             is_relevant = live.is_observed and not (live.port or live.is_bare)
             if is_relevant and self._request.memory.classify_owner(live) in USABLE:
                 for short_hash in self._make_live_hashes(live):
@@ -97,10 +117,11 @@ class SecondNames:
         return hosts
 
     def _find_barrier(self, live: LiveResource) -> Bypass | None:
-        """Return what keeps strangers out of a host, unless an annotation has set it."""
+        """Return what keeps anonymous visitors out of a host, unless an annotation has set it."""
         memory = self._request.memory
         requested = self._desired.requested_access.get(live.key)
-        # What the sources ask for becomes pic's own, as in the take-over of an imported host.
+        # Protection that the host's annotations ask for counts as set by pic, even if it came from
+        # the dashboard first, as it does when pic takes over an imported host.
         asked = requested.policy if requested else OPEN
         login = hand_made.find_login(live, memory)
         if asked.sso or self._has_leftover_sso(live):
@@ -118,7 +139,7 @@ class SecondNames:
         return None
 
     def _has_leftover_sso(self, live: LiveResource) -> bool:
-        """Say whether a host's SSO is pic's own, which an interrupted run has failed to remove."""
+        """Say whether a host has SSO only because an interrupted run has failed to remove it."""
         memory = self._request.memory
         entry = memory.register.hosts.get(live.host)
         if entry is None or memory.is_confirmed(live.host):
@@ -132,7 +153,8 @@ class SecondNames:
         """Say whether a host's login is gone and pic cannot restore it, so that pic blocks it."""
         entry = self._request.memory.register.hosts.get(live.host)
         planned = self._planned.get(live.host)
-        # A withheld host may have a login that only stands in for the lost one.
+        # While pic cannot write a host's approved protection (`withheld`), it may set a temporary
+        # login in its place. That login does not show that the lost one is back.
         if entry is None or (live.policy.has_login and not entry.withheld):
             return False
         needs_login = entry.requires_login
@@ -143,7 +165,7 @@ class SecondNames:
         return needs_login and misses_login(replace(policy, blocked=False, enabled=True))
 
     def _make_live_hashes(self, live: LiveResource) -> set[str]:
-        """Return the hashes of the sources and backends that a host has or is to get."""
+        """Return the hashes of an existing host's sources and backends, present and planned."""
         entry = self._request.memory.register.hosts.get(live.host) or make_entry_from_live(live)
         owners = entry.tenants or (live.namespace,)
         sources = set()
@@ -158,12 +180,14 @@ class SecondNames:
         if entry.proxy:
             sources.update(entry.proxy.sources)
             backends.update(entry.proxy.backends)
-        # The routes of a host behind a proxy may have gone before pic noted their backends.
+        # The routes of a host behind a proxy may have been deleted before pic noted their backends.
+        # If no backend is known and the host is not planned, any backend of its owners may have
+        # been behind it, so the host matches every new host of those namespaces.
         doubted = () if backends or planned else owners
         return sources | backends | _make_namespace_hashes(doubted)
 
     def _make_source_hashes(self, resource: Resource) -> set[str]:
-        """Return the hashes of a host's sources, without a Gateway, which all its hosts share."""
+        """Return the hashes of a host's sources, except a Gateway, which unrelated hosts share."""
         sources = [owner.about for owner in resource.owners if owner.kind != GATEWAY]
         sources += self._desired.behind_proxy.get(resource.host, ())
         return set(map(hash_source, sources))
@@ -171,7 +195,7 @@ class SecondNames:
     def _make_backend_hashes(
         self, host: Resource | LiveResource, owners: tuple[str, ...]
     ) -> set[str]:
-        """Return the hashes of the backends of a host that the namespaces `owners` have."""
+        """Return the hashes of a host's backends, given the namespaces that own it (`owners`)."""
         snapshot = self._request.snapshot
         if virtual_host := self._virtual_hosts.find_virtual_host(host):
             sources = self._desired.behind_proxy.get(host.host, ())
@@ -185,5 +209,5 @@ class SecondNames:
 
 
 def _make_namespace_hashes(namespaces: Iterable[str]) -> set[str]:
-    """Return the hashes that stand for any backend of some namespaces."""
+    """Return a wildcard for each namespace, which is used like the hash of an unknown backend."""
     return {f"{namespace}/*" for namespace in namespaces}

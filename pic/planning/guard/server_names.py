@@ -1,8 +1,12 @@
 """Finds new hosts and DNS records that would take the name of a server that pic depends on.
 
-Their verdict is `shadowing`. To publish such a name may be intended, as for the web interface of
-the Pi-hole. So it is held for an approval, and existing hosts and records stay. `hosts.api_host`
-has the one host that no approval publishes.
+Suppose that pic reaches Pi-hole at pihole.example.com, and an Ingress asks for that host. Its
+backend could then receive pic's requests, with the password. But publishing such a name may be
+intended, as for the web interface of the Pi-hole. So the new host or record is held, which means
+that it is not deployed until a user approves it. Reports call this kind of change `shadowing`.
+Hosts and records that exist already stay.
+
+The host of Pangolin's API is never published, even with an approval. `hosts.api_host` sees to that.
 """
 
 from collections.abc import Collection, Iterator
@@ -24,8 +28,8 @@ def find_shadowing_changes(
     """Yield a change to hold for each new host or record that takes the name of a server.
 
     The servers are those that pic depends on, such as Pangolin and Pi-hole. Whoever has such a name
-    could receive pic's credentials. Subjects in `moving` are skipped, since their move is held
-    already.
+    could receive pic's credentials. `subjects` has either the hosts or the DNS records of the plan.
+    Those in `moving` are skipped, since their move to another namespace needs an approval already.
     """
     # A review of manifest files alone does not know what is deployed, so every host would look new.
     if not request.snapshot.knows_deployed_hosts:
@@ -63,8 +67,8 @@ def index_servers_by_name(request: PlanRequest) -> dict[str, Server]:
 def _find_new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, Resource]]:
     """Yield each host that is new for its namespace, with its planned form.
 
-    A host is not new if it is live, is registered for the same namespace, or takes over an existing
-    object.
+    A host is not new if it is deployed (`live`), if pic remembers it for the same namespace from an
+    earlier run (`entry`), or if it takes over an existing object (`adopts`).
     """
     for host, planned in hosts.planned.items():
         known = hosts.known.get(host)

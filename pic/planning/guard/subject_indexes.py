@@ -1,4 +1,15 @@
-"""Looks up the subjects of one plan: its planned, live and removed hosts and DNS records."""
+"""Looks up the subjects of one plan: its planned, live and removed hosts and DNS records.
+
+A subject is a host or a DNS record whose changes may need a user's approval. It combines what is
+deployed (`live`), what the sources ask for (`planned`), and its entry in the register. The sources
+are Ingresses, HTTPRoutes and Services. The register is the set of ConfigMaps in which pic remembers
+each host and record between runs.
+
+Much of this module answers why a host is removed. pic limits how many hosts a run may remove
+without an approval, but a host whose Ingress has `enabled: "false"` is exempt from that limit. The
+answer is less sure for a subject that `is_awaited`: its source may just not have been applied yet,
+as in a rebuilt cluster, and pic may have forgotten which source that is.
+"""
 
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping
@@ -38,9 +49,10 @@ class HostSubjects:
         known: The planned hosts that pic remembers or has live, by host.
         entries: The register's entries of all hosts.
         live_ids: The hosts of this stack's live objects.
-        closed: The live hosts that an earlier run has closed.
-        live_counts: How many of those objects each namespace has, without the closed ones.
-        count: The number of hosts, of which a limit allows a share.
+        closed: The live hosts that an earlier run has blocked in place of deleting them, because
+            they have settings from Pangolin's dashboard that pic could not restore.
+        live_counts: How many live objects each namespace has, without the closed ones.
+        count: The number of hosts in the stack, for the limits that are a share of all hosts.
     """
 
     def __init__(
@@ -129,8 +141,8 @@ class HostSubjects:
         """Return the access of each live host that the run removes, for the register to keep.
 
         `staying` has the hosts that exist after the run. Once the register has hosts, only hosts
-        that were read from Pangolin itself (`is_observed`) are included. The operator's objects are
-        not trusted then, because tenants can edit them.
+        that were read from Pangolin itself (`is_observed`) are included. The PangolinResources of
+        the operator are not trusted then, because the users of their namespace can edit them.
         """
         return {
             host.id: host.approved
@@ -155,7 +167,9 @@ class HostSubjects:
         """
         known = self.known[host]
         planned = self.planned[host]
-        # If the entry names no owners, the namespace of the object may still ask through a Gateway.
+        # If the entry names no owners, the namespace of the live object counts as the owner. That
+        # namespace may still ask for the host through a Gateway, and is then among the `tenants`,
+        # the namespaces whose routes own the planned host.
         if not set(known.owners).isdisjoint(planned.tenants):
             return False
         return moves.changes_owners(known.entry, planned)
@@ -176,8 +190,9 @@ class HostSubjects:
     def is_disabled_explicitly(self, subject: Subject, desired: Desired) -> bool:
         """Say whether a live host still has sources, and each has `enabled: "false"` itself.
 
-        A dropped opt-in or a Gateway's default does not count, since a sync tool may cause those.
-        Nor does a source of an awaited host that may never have asked for it.
+        Neither a dropped `enabled: "true"` nor a Gateway's default counts, since a sync tool may
+        cause those. For a host that `is_awaited`, the entry must also show that one of the sources
+        has asked for the host, or an unrelated Ingress could get it deleted.
         """
         sources = self._find_remaining_sources(subject, desired)
         if not isinstance(subject, HostSubject):
@@ -191,8 +206,9 @@ class HostSubjects:
         """Return the sources of a live host that still exist; empty for any other subject.
 
         A live host records only some of its sources, and behind a Gateway none. So the sources that
-        name the host count too, but only in a namespace that is known to own it. One that has never
-        asked for the host must not excuse the deletion of those that have.
+        name the host count too, but only in a namespace that is known to own it. A source that has
+        never asked for the host does not count. Otherwise its `enabled: "false"` would make the
+        removal look intended when the real Ingress is deleted by mistake.
         """
         if not (isinstance(subject, HostSubject) and subject.live):
             return []
@@ -222,10 +238,11 @@ class HostSubjects:
     def find_left_with_operator(self, staying: Collection[str]) -> set[str]:
         """Return the registered hosts that only an object of the stack's former operator has.
 
-        The present target neither plans nor removes them, so they are not gone.
+        Such a stack has switched from the operator's PangolinResources to Pangolin's API. It
+        neither plans nor removes these hosts, so they must not be recorded as gone.
         """
         operated = {live.host for live in self._snapshot.operated if not live.going}
-        # Only the entry of a host that pic has written to Pangolin itself has a hash.
+        # Only the entry of a host that pic has written to Pangolin itself has a `spec_hash`.
         unmoved = {entry.host for entry in self.entries if not entry.spec_hash}
         return (operated & unmoved).difference(self.live_ids, staying)
 
@@ -263,8 +280,9 @@ class HostSubjects:
         objects = (live, *others) if live else tuple(others)
         is_confirmed = self._memory.is_confirmed(host)
         to_clear = self._memory.find_access_to_clear(host)
-        # `to_clear` has a value for each part that an unconfirmed write was meant to remove. A
-        # credential that the entry has is wanted again, so it does not count.
+        # `to_clear` has a value for each part of the access that the last write was meant to
+        # remove, if that write may have failed. A credential, such as a password, that the entry
+        # has is wanted again, so it does not count.
         credentials_to_clear = frozenset(
             credential
             for credential in CREDENTIALS
@@ -369,14 +387,15 @@ class RecordSubjects:
         return name not in self._live or name in self._removable
 
     def is_disabled(self, subject: Subject, _desired: Desired) -> bool:
-        """Say whether a record goes with the old name of a host whose rename pic follows.
+        """Say whether a record is removed because its host was renamed in Pangolin's dashboard.
 
-        A record that its Ingress switches off counts like any other removal.
+        pic follows such a rename, so the removal of the old name's record is intended. A record
+        that its Ingress switches off counts like any other removal.
         """
         if subject.entry.gone_by is GoneBy.RENAMED:
-            return True  # A killed run has noted that, and has not deleted the record.
+            return True  # A killed run has noted the rename, but has not deleted the record.
         if subject.is_awaited or subject.entry.marks:
-            return False  # Its removal waits for a cause that is older than the rename.
+            return False  # Its removal already waits for another reason than the rename.
         return subject.entry.host in self._memory.new_names
 
     is_disabled_explicitly = is_disabled
@@ -426,8 +445,9 @@ class RecordSubjects:
                 id=name, entry=inherited.entry, live=None, planned=planned, stack=inherited.stack
             )
         entry = self._memory.find_record_entry(name) or RecordEntry(name, ip="", namespace="")
-        # The source may still arrive after a rebuild of the cluster, or if the record has this
-        # stack's marker but no register entry (`UNPROVEN`).
+        # The source may still arrive after a rebuild of the cluster. It may also arrive if the
+        # record's comment in Pi-hole names this stack, but the register lacks the record
+        # (`UNPROVEN`).
         is_awaited = live is not None and (
             live.doubt == markers.UNPROVEN or self._memory.is_awaited(name)
         )
@@ -456,13 +476,14 @@ def is_outside_namespaces(namespace: str | None, settings: Settings) -> bool:
 def _counts_as_source(source: Ingress, host: HostSubject, desired: Desired) -> bool:
     """Say whether an Ingress or route that names a host counts as a source of the live host.
 
-    It must be in a namespace that owns the host. It must also ask for the host, or be switched off
-    after it may have asked. Otherwise any tenant could exempt the host from the limit of removals.
+    The source must be in a namespace that owns the host. It must also ask for the host, or be
+    switched off after it may have asked. Otherwise any namespace could exempt the host from the
+    limit on removals, with an Ingress that names the host and has `enabled: "false"`.
     """
     if source.namespace not in host.entry.owners:
         return False
     # A source does not ask for the host if pic ignores it anyway, as an Ingress of another class,
-    # or if its annotations publish it under another name (`moves`).
+    # or if its annotations publish it under another name (`renames_hosts`).
     if source.key not in desired.ignored and not annotations.read(source.annotations).renames_hosts:
         return True
     return _is_off(source, desired) and _may_have_asked(source, host)
@@ -477,8 +498,9 @@ def _is_off(source: Ingress, desired: Desired) -> bool:
 def _may_have_asked(source: Ingress, host: HostSubject) -> bool:
     """Say whether a source may have asked for a host in an earlier run.
 
-    That is so if the host's entry names the source. It may also be so if the host is awaited, since
-    pic may have forgotten its sources, unless the entry lists all sources at the host's proxy.
+    That is so if the host's entry names the source. If the host `is_awaited`, pic may have
+    forgotten its sources, so any source may have asked. The exception is a host behind an ingress
+    controller or a Gateway (`proxy`) whose entry lists all its sources there.
     """
     if _has_asked(source, host.entry):
         return True

@@ -1,8 +1,17 @@
-"""Defines the subjects of the guard, which are hosts and DNS records.
+"""Defines the subjects of the guard: the hosts and DNS records whose changes it judges.
 
-A subject has an id, a live form, a planned form, and an entry in the register.
+The guard holds a risky change, which means that the change is not deployed until a user approves
+it. To judge a change, the guard compares three views of a host or record, and a subject puts them
+together. The live form is what is deployed. The planned form is what its sources ask for, which are
+Ingresses, HTTPRoutes or Services. The entry is what pic has noted about it in the register, the
+ConfigMaps that pic keeps between runs.
 
-`owners` lists the sources of a resource, but the owning namespaces of an entry or a subject.
+A planned resource is `kept` if it only repeats the live form, because its change is held or its
+source has an error.
+
+Note that `owners` has two meanings. On a resource, it lists the sources. On an entry or a subject,
+it lists the owning namespaces. Behind a Gateway, the resource is in the Gateway's namespace, and
+the namespaces of the routes that own the host are called its `tenants`.
 """
 
 from dataclasses import dataclass, replace
@@ -31,13 +40,16 @@ class HostSubject:
     Attributes:
         id: The host name.
         entry: Its entry in the register. For an unregistered host, it is made from the live object.
-        live: Its live object of this stack; None if it has none.
+        live: The object that this stack has deployed for it, which is a resource in Pangolin or a
+            PangolinResource in the cluster; None if it has none.
         planned: The resource that the sources ask for; None if the host would be removed.
         stack: The other stack whose register has the entry; empty for this stack.
         objects: `live`, and each other object whose protection counts: a second one, one that the
             plan takes over, or one that is being deleted.
-        is_confirmed: Whether its last write is known to be complete.
-        credentials_to_clear: The credentials that an unconfirmed write was to remove.
+        is_confirmed: Whether pic's last write of the host to Pangolin is known to be complete. A
+            write takes several requests, so a failed or killed run may leave it unconfirmed.
+        credentials_to_clear: The credentials (password, PIN or basic authentication) that an
+            unconfirmed write was meant to remove.
         is_awaited: Whether its source may just not have arrived yet, as in a rebuilt cluster.
     """
 
@@ -87,15 +99,17 @@ class HostSubject:
         During a move, it leaves out the credentials that an unconfirmed write was meant to remove.
         """
         entry = self.entry
-        # A resource without backends serves nobody, so what it lacks excuses no loss.
+        # A resource without backends serves nobody. If it lacks a protection, that does not show
+        # that visitors got in without it, so it must not make the approved access any wider.
         serving = self.live if self.live and not self.live.is_bare else None
         if serving and self.planned and not self.is_confirmed:
             entry = write_notes.without_withdrawn_protection(entry, serving, self.planned)
         policy = effective_access.compute_approved_policy(
             entry, self.objects, is_confirmed=self.is_confirmed
         )
-        # If a hold kept these credentials, the old namespace's password would open the new backend.
-        # Release 0.2.0 recorded a move only in `moved_from`, which `is_moving` does not read.
+        # A held change keeps the approved access in force. If that included these credentials, the
+        # old namespace's password would open the new namespace's backend. Release 0.2.0 recorded a
+        # move only in `moved_from`, which `is_moving` does not read.
         if self.credentials_to_clear and (self.is_moving or self.entry.moved_from):
             for credential in self.credentials_to_clear:
                 policy = policy.with_part(Part(credential), None)
@@ -134,7 +148,7 @@ class HostSubject:
 
     @property
     def registered_owners(self) -> tuple[str, ...]:
-        """The tenants in the host's entry, or else its namespace there; empty if it has neither."""
+        """The owning namespaces according to the host's entry; empty if the entry names none."""
         if self.entry.tenants:
             return self.entry.tenants
         return (self.entry.namespace,) if self.entry.namespace else ()
@@ -146,7 +160,11 @@ class HostSubject:
 
     @property
     def is_new_second_name(self) -> bool:
-        """Whether the host has no object yet, and would bypass the protection of another host."""
+        """Whether the host has no object yet, and would bypass the protection of another host.
+
+        That is so for a public host that leads to the same Service as a host with a password from
+        Pangolin's dashboard (see `second_names`).
+        """
         return self.current is None and bool(self.entry.second_name_of)
 
     @property
@@ -173,7 +191,8 @@ class HostSubject:
         """Return each credential that would newly use a Secret outside the owners' namespaces.
 
         The values name the Secrets as `namespace/name`. This happens only behind a Gateway, where a
-        guest's route could name its own Secret, and so choose the password of the whole host.
+        namespace that does not own the host can add a route to it. That route could name its own
+        Secret, and so choose the password of the whole host.
         """
         planned = self.planned
         if planned is None or not planned.tenants or not self.entry.owners:
@@ -181,7 +200,9 @@ class HostSubject:
         # The Gateway may name a Secret for all its hosts, and a Secret in use has been approved.
         trusted_namespaces = {planned.namespace, *planned.tenants}
         credentials_in_force = self.entry.access.credentials
-        # A withheld host's entry also has credentials that pic removed, such as a former owner's.
+        # While pic blocks a host because it cannot write the approved protection (`withheld`), the
+        # entry also has credentials that pic has removed, such as those of a former owner. Only
+        # those that the live host still has count as in use.
         if self.entry.withheld:
             live_credentials = self.live.policy.credentials if self.live else {}
             credentials_in_force = {
@@ -253,7 +274,7 @@ class RecordSubject:
 
     @property
     def is_closed(self) -> bool:
-        """False, because pic can make every DNS record again."""
+        """False, because pic can recreate any DNS record, and need not block one to keep it."""
         return False
 
     @property
@@ -292,8 +313,9 @@ class RecordSubject:
     def find_address_change(self) -> tuple[str, str] | None:
         """Return the live and the planned address if they differ; else None.
 
-        It is also None if the record has its address from the same proxy as before. Then only the
-        proxy's own address has changed, which needs no approval.
+        The result is also None if the record takes its address from the same ingress class or
+        Gateway (`proxy`) as before. Then only the address of that ingress controller or Gateway has
+        changed, which needs no approval.
         """
         live = self.live
         planned = self.planned

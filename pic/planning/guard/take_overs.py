@@ -1,11 +1,14 @@
-"""Finds the take-overs that would drop a path, or after which strangers would reach more.
+"""Finds the take-overs that would drop a path, or expose more to anonymous visitors.
 
 pic takes over a resource that someone else has made in Pangolin if `pic:takeOver` names its host.
-Such a live resource is marked `offered`.
+Such a resource has the flag `offered`. The take-over replaces its paths and backends with those of
+the Ingress.
 
-In a resource from the dashboard, the backends protect too: it may publish only `/hook` of an
-application. And a backend that no Ingress describes is deleted, although only Pangolin has it. Such
-a take-over waits as a whole, so its resource stays as foreign as it was.
+That can do harm in two ways. A resource from Pangolin's dashboard may publish only `/hook` of an
+application, so an Ingress with the path `/` would expose all the rest. And a backend that no
+Ingress describes is deleted, although Pangolin has the only copy of its settings. Such a take-over
+is held as a whole: until a user approves it, the resource stays untouched and does not belong to
+pic.
 """
 
 from collections.abc import Iterable, Sequence
@@ -26,11 +29,12 @@ from pic.planning.ownership.plan_request import PlanRequest
 def with_reach_changes(
     changes: Sequence[GuardedChange], request: PlanRequest, hosts: HostSubjects
 ) -> list[GuardedChange]:
-    """Return `changes`, plus a change to hold for each take-over that alters a host's reach.
+    """Return `changes`, plus a change to hold for each take-over that alters paths or backends.
 
-    Such a take-over drops a path, or sends strangers to a new path or backend. Its change replaces
-    all others of its host, and includes them. The register, pic's memory, has no entry for a
-    resource that is not taken over, so it could not keep the approval of only some of them.
+    Such a take-over drops a path, or sends anonymous visitors to a new path or backend. Its change
+    replaces all other changes of its host, and includes them, so that one approval covers them all.
+    pic stores nothing about a resource before it has taken that resource over, so it could not
+    remember that a user has approved only some of the changes.
     """
     snapshot = request.snapshot
     found = list(changes)
@@ -50,8 +54,10 @@ def with_reach_changes(
         dropped = _collect_paths(routes.dropped, planned)
         if not gained and not dropped:
             continue
-        # The old backends may only seem to differ, because pic does not know that their site
-        # resolves the cluster's names. So compare again, as if every site did.
+        # The old backends may only seem to differ from the planned ones. A name such as
+        # `web.apps.svc` means a Service only if its site, the network at the end of Pangolin's
+        # tunnel, resolves the cluster's names, and pic may not know that it does. So compare again,
+        # as if every site did.
         every_site = [site.id for site in snapshot.published.sites]
         if_all_resolve = reached.compare_routes(detail, planned, snapshot, virtual_host, every_site)
         others = [change for change in found if change.subject.id == host.id]
@@ -79,10 +85,10 @@ def _collect_paths(routes: Iterable[PathRoute], planned: Resource) -> frozenset[
 
 
 def _admits_strangers(planned: Resource, live: LiveResource) -> bool:
-    """Say whether a stranger may get into a host once it has the access that its sources ask for.
+    """Say whether a visitor without credentials may get in once the host has its planned access.
 
-    A block does not count, because nothing names the new paths when it is lifted. If pic has not
-    read the host's rules, they may let anyone in.
+    A block does not count as protection, because the change that lifts it later does not show the
+    new paths to the user. If pic has not read the host's rules, they may let anyone in.
     """
     # pic cannot change a policy that several resources share in Pangolin.
     policy = (

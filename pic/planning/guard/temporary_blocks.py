@@ -1,10 +1,17 @@
 """Blocks each host that would be public although its sources ask for protection.
 
-The cause does not matter: a Secret may be late, an annotation misspelt, or a list of rules held. A
-host whose sources' rules would together refuse everyone gets the same block.
+Suppose that the Ingress of wiki.example.com names a Secret for its password, and that Secret does
+not exist yet. pic then blocks the host in Pangolin, or does not publish it if it is new. The cause
+does not matter: an annotation may also be misspelt, or a list of rules may be held, which means
+that it waits for a user's approval. A host whose sources (its Ingresses or HTTPRoutes) have rules
+that would together refuse everyone gets the same block.
 
-The register keeps the access that the host has behind the block. So the block ends with its cause,
-and needs no approval to end.
+The code calls such a host `withheld`. The register, where pic keeps an entry for each host between
+runs, stores the access that the host would have without the block. So the block ends with its
+cause, and lifting it needs no approval, unlike a lasting block from `block-access`.
+
+A resource is `kept` if the run declares it as it is deployed (`live`), because its change is held
+or its source has an error.
 """
 
 from collections.abc import Collection, Sequence
@@ -56,9 +63,11 @@ class TemporaryBlocks:
         )
 
     def add_blocks(self, hosts: HostSubjects, admitting_nobody: Collection[str]) -> None:
-        """Block the hosts that need it. Pangolin has no block for a port.
+        """Block the hosts that need it, except TCP and UDP ports, which Pangolin cannot block.
 
-        `admitting_nobody` has the hosts whose only login is a whitelist with no address left.
+        `admitting_nobody` has the hosts whose only login is an email whitelist from which the
+        sources have removed every deployed address. Pangolin cannot store an empty whitelist, so
+        only a block keeps those addresses out.
         """
         builder = self._builder
         for name, withheld in builder.withheld.items():
@@ -82,7 +91,7 @@ class TemporaryBlocks:
                 self._warn_of_absent_login(resource, _find_subject(hosts, resource.host))
 
     def _warn_of_absent_login(self, resource: Resource, host: HostSubject | None) -> None:
-        """Warn if a host lacks its required login, but has rules that spare it the block."""
+        """Warn if a host lacks its required login, and is not blocked because it has rules."""
         policy = _predict_unblocked_access(resource, host) if host else resource.policy
         if policy.has_login or policy.certificate or not policy.rules:
             return
@@ -94,7 +103,11 @@ class TemporaryBlocks:
         self._notices.put(Notice(Reason.PROTECTION_UNSUPPORTED, source, message, resource.host))
 
     def _keep_login_requirement(self, host: HostSubject, resource: Resource) -> Resource:
-        """Return a resource that requires a login until the end of `require-login` is deployed."""
+        """Return the resource, still with `requires_login` if that requirement must not end yet.
+
+        A host that was deployed with `require-login` keeps the requirement while it is `kept`, and
+        while the removal of its login is held.
+        """
         if not host.entry.requires_login:
             return resource
         if resource.kept and host.live and host.live.policy.unseen_login:
@@ -104,7 +117,7 @@ class TemporaryBlocks:
         return resource
 
     def _block_for_empty_whitelist(self, host: HostSubject) -> None:
-        """Block a host whose present addresses must all stay out, unless it has a lasting block."""
+        """Block a host with no wanted address on its whitelist, unless it has a lasting block."""
         builder = self._builder
         if host.id in builder.withheld or not builder.resources[host.id].spec.policy.blocked:
             cause = (
@@ -116,7 +129,8 @@ class TemporaryBlocks:
 
     def _block_if_unprotected(self, host: HostSubject, resource: Resource) -> None:
         """Block one host if it would be open against the will of its sources."""
-        # While a move is held or has failed, the new namespace has no say.
+        # While the host's move to another namespace is held or has failed, the annotations of the
+        # new namespace do not count.
         planned = self._planned.get(host.id)
         if planned and resource.kept and host.is_moved_by(planned):
             planned = None
@@ -139,14 +153,22 @@ class TemporaryBlocks:
         elif resource.requires_login and not (planned and planned.requires_login):
             self._block_for_dropped_requirement(host, policy)
         is_unsure = requested is not None and not requested.is_complete
-        # A host in its live form has the block of the last run, which must stay temporary.
+        # A lasting block has returned above, so a block here is the temporary one of the last run,
+        # copied with the host's live form. Withhold the host again, so that the register does not
+        # record that block as lasting. The last run's block also stays if the host would be open
+        # and pic has not read all its sources.
         if resource.spec.policy.blocked or (is_unsure and host.entry.withheld and is_open(policy)):
             self._withhold_host(host)
 
     def _list_other_sources(
         self, host: HostSubject, resource: Resource, *, is_claimed: bool
     ) -> list[tuple[Ingress, IngressOptions]]:
-        """Return the sources that may still protect a kept host, although they do not get it."""
+        """Return the sources that may still protect a kept host, although they do not get it.
+
+        An example is an Ingress that has lost its class, but still has `sso`. `is_claimed` says
+        that the host is planned for its owner. Then only the sources whose request for the host was
+        refused are added.
+        """
         if not resource.kept:
             return []
         protectors = self._protectors
@@ -163,7 +185,7 @@ class TemporaryBlocks:
     def _report_mistakes(
         self, host: HostSubject, sources: Sequence[tuple[Ingress, IngressOptions]]
     ) -> None:
-        """Warn of the unusable protections of sources that planning has ignored."""
+        """Warn of unusable access annotations and Secrets on sources that planning has ignored."""
         snapshot = self._request.snapshot
         for source, options in sources:
             if source.key not in self._desired.ignored:
@@ -183,7 +205,11 @@ class TemporaryBlocks:
     def _block_for_request(
         self, host: HostSubject, request: ProtectionRequest, planned: Resource | None
     ) -> None:
-        """Block an open host, and say why: in its held change if that is the cause."""
+        """Block a host that lacks the protection that a source asks for, and tell the user why.
+
+        If the protection is missing only because its change is held, the text of that held change
+        explains the block. Otherwise a warning does.
+        """
         is_held = host.id in self._held_hosts
         if planned and is_held and request.is_met_by(_predict_unblocked_access(planned, host)):
             self._withhold_host(host, WithheldFor.HELD_PROTECTION)
@@ -221,7 +247,7 @@ class TemporaryBlocks:
         builder.set_host(host.id, Hold(withheld.resource if host.current else None, withheld))
 
     def _warn_of_missing_protection(self, host: HostSubject, request: ProtectionRequest) -> None:
-        """Tell the source of a host about the block, or that the CRD has none."""
+        """Warn the host's source of the block, or that the operator's CRD has no field for one."""
         reason = Reason.PROTECTION_MISSING
         if host.id not in self._builder.withheld:
             if (
@@ -270,21 +296,26 @@ def _predict_unblocked_access(resource: Resource, host: HostSubject) -> AccessPo
     policy = effective_access.compute_policy_after(resource, live)
     if live and effective_access.is_updated_in_place(resource, live):
         if live.access.why or (live.policy.shared and live.read_failure):
-            # A failed read shows nothing new, so the host counts as protected as it was.
+            # pic has failed to read who gets in, so it assumes that nothing has changed. A host
+            # that the last run has withheld still lacks its protection, and any other host is as
+            # protected as its entry says.
             if host.entry.withheld:
                 return OPEN
             was_protected = measure_coverage(host.entry.policy) is not Coverage.NONE
             return replace(policy, blocked=False, unseen_login=was_protected)
         if live.policy.shared:
-            # The shared policy decides, whatever login and rules pic declares.
+            # The host uses a policy that several resources share in Pangolin. That policy decides,
+            # whatever login and rules pic declares.
             policy = replace(live.policy, enabled=policy.enabled)
     return replace(policy, blocked=False)
 
 
 def _lacks_protection(policy: AccessPolicy, request: ProtectionRequest) -> bool:
-    """Say whether a request is unmet, unless a rule from the dashboard skips the host's login.
+    """Say whether a policy protects a host less than a source asks for.
 
-    An administrator has then decided so. pic leaves that rule in place, and reports it.
+    The result is False if the host has a login, and only a rule from Pangolin's dashboard lets
+    visitors skip it. An administrator has then decided so. pic leaves that rule in place, and
+    reports it.
     """
     if policy.has_login and Part.RULES not in policy.managed:
         return False

@@ -1,7 +1,15 @@
 """Finds the changes of a plan that need an approval, and gives each its verdict.
 
-Most verdicts have a limit in the settings. If a run exceeds a limit, all its changes with that
-verdict are held.
+A verdict is the kind of a risky change, such as removed, moved (to another namespace) or weakened.
+A weakening, which the code calls a widening, is a change of access that may let in someone new.
+Most verdicts have a limit in the settings, such as `pic:maxRemovals`. If a run exceeds a limit, all
+its changes with that verdict are held: they are not deployed until a user approves them by their
+digest, a code that pic prints for each.
+
+A subject is the host or DNS record that a change is about. It is live if it is deployed, and its
+sources are the Ingresses, HTTPRoutes or Services that ask for it. A subject `is_awaited` if its
+source may just not have been applied yet, as in a rebuilt cluster. A host `is_closed` if an earlier
+run has blocked it in place of deleting it, to preserve its settings from Pangolin's dashboard.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
@@ -31,16 +39,19 @@ class Verdicts:
     """Applies the limits to the hosts of a plan, or to its DNS records. Each counts separately.
 
     Attributes:
-        removed: The subjects that pic would remove. A subject that its owner has given up is among
-            them, unless its id is in the argument `approved_moves`.
+        removed: The subjects that pic would remove. They include a subject that its owner no longer
+            asks for while another namespace does, unless that move is in the argument
+            `approved_moves`.
         removes_all: Whether every live subject would be removed, with no sign that this is
-            intended. The argument `is_withdrawn` is such a sign (`withdrawal`).
-        nothing_survives: Whether that refuses the run. For DNS records, it is false if the argument
-            `hosts_survive` is true, since the refusal would stop the changes of those hosts.
+            intended. One such sign is the argument `is_withdrawn`, which says that the only source
+            of all of them is deleted or no longer asks for them (see `withdrawal`).
+        nothing_survives: Whether pic refuses the whole run because of `removes_all`. For DNS
+            records, it is false if the argument `hosts_survive` is true, since the refusal would
+            stop the changes of those hosts too.
         any_stays: Whether the stack has subjects before and after a run that is not refused.
         unapproved_widenings: The widenings that the limit lets through without an approval.
-        auto_approved: The widenings that `pic:autoApprove` lets through. These are the ones to
-            which the argument `with_objections` gives no objection.
+        auto_approved: The widenings that `pic:autoApprove` lets through. These are the ones in
+            which the argument `with_objections` finds no reason to ask a user.
         changes: The changes that need an approval.
     """
 
@@ -62,7 +73,8 @@ class Verdicts:
         self._limits = request.memory.limits
         self._moves = self._select_held_by_limit(self._find_moves(), self._limits.max_moves)
 
-        # A subject that its owner has given up is removed while its move waits for an approval.
+        # If the owner no longer asks for a subject and another namespace does, the subject is
+        # removed while its move waits for an approval.
         given_up = collect_subject_ids(filter(kinds.is_given_up, self._moves))
         staying = subjects.planned.keys() - given_up.difference(approved_moves)
         self.removed: list[Subject] = list(subjects.find_removed(staying))
@@ -70,7 +82,9 @@ class Verdicts:
         self.removes_all = not is_withdrawn and self._removes_everything(staying)
         self.nothing_survives = self.removes_all
         if self.removes_all and hosts_survive:
-            # Release 0.5.0 refused such a run. Its digest brings that refusal back, and lifts it.
+            # Release 0.5.0 refused a run that removes all DNS records even if hosts stay, and
+            # printed a digest to lift the refusal. That digest still works: if the user gives it,
+            # the run counts as refused, and the digest then lifts the refusal.
             self.nothing_survives = self._has_digest_of_refusal()
         self.any_stays = bool(subjects.live_ids and staying) and not self.nothing_survives
         self.unapproved_widenings: list[kinds.AccessChange] = []
@@ -101,12 +115,14 @@ class Verdicts:
             for subject in self.removed
         ):
             return False
-        # A closed host does not count as surviving while it is planned in its live form (`kept`).
+        # A closed host does not count as surviving while the plan only repeats its live, blocked
+        # form (`kept`).
         still_closed = {name for name in subjects.closed & staying if subjects.planned[name].kept}
         surviving = staying - still_closed
         if not subjects.live_ids.isdisjoint(surviving):
             return False
-        # An Ingress that renames its only host is still selected, so the settings are not at fault.
+        # If an Ingress renames its only host, all live hosts go. But pic still exposes that
+        # Ingress, so the settings are not at fault.
         if subjects.any_source_stays(surviving):
             return False
         return not self._are_dropped_by_program()
@@ -126,7 +142,8 @@ class Verdicts:
         request = self._request
         if not request.settings.acknowledge:
             return False
-        # The digest names the removed records, and those whose source may still arrive stay.
+        # Compute the digest that the refusal would have. It covers the removed records, so the plan
+        # keeps those whose source may still arrive, which are not removed.
         awaited = tuple(
             Record(subject.live.host, subject.live.ip, owners=())
             for subject in self.removed
@@ -140,8 +157,9 @@ class Verdicts:
     def _are_dropped_by_program(self) -> bool:
         """Say whether a user's program has taken all removed hosts out of its `ingresses`.
 
-        The removal is then intended. After a mistake, such as a wrong class or namespace, the hosts
-        would still be in that argument of the component.
+        `ingresses` is an argument of pic's component, for users who run pic in their own Pulumi
+        program. A removal from there is intended. After a mistake, such as a wrong class or
+        namespace, the hosts would still be in that argument.
         """
         snapshot = self._request.snapshot
         asked = {host for source in snapshot.ingresses for host in source.hosts}
@@ -172,7 +190,7 @@ class Verdicts:
         return self.is_deleted_on_purpose(subject)
 
     def is_deleted_on_purpose(self, subject: Subject) -> bool:
-        """Say whether pic deletes a subject at once, whatever others have added to it.
+        """Say whether pic deletes a subject at once, even if it has settings from the dashboard.
 
         The cases are those of `is_exempt`, but each source must have `enabled: "false"` itself.
         """
@@ -194,8 +212,8 @@ class Verdicts:
     def _is_closed_port(self, subject: Subject) -> bool:
         """Say whether a subject is a port that must be removed, as Pangolin cannot block ports.
 
-        A port must close if its Service asks for protection or is off, or the port policy forbids
-        it.
+        A port must be removed if its Service asks for protection or switches pic off, or if the
+        port policy forbids the port.
         """
         port = subject.port
         policy = self._request.settings.port_policy
@@ -205,7 +223,7 @@ class Verdicts:
         return is_closed_by_service or not allows(policy, subject.namespace, port)
 
     def _is_api_host(self, subject: Subject) -> bool:
-        """Say whether a subject is the host of Pangolin's API, which no hold may keep published."""
+        """Say whether a subject is the host of Pangolin's API, whose removal must never wait."""
         return subject.id == api_host.parse_api_host(self._request.settings)
 
     def _find_moves(self) -> Iterator[GuardedChange]:
@@ -229,11 +247,13 @@ class Verdicts:
         settings = self._request.settings
         is_inherited = subject.is_closed and self._subjects.is_given_up(subject.id)
         if is_inherited and (subject.is_awaited or settings.tenants is not Tenants.ONE):
-            # Another team would get the password and the share links of the old owner.
+            # The closed host still has the password and the share links of its old owner, and
+            # another team would get them. So the move needs an approval whatever the limit is.
             yield replace(move, ignores_limit=True, is_given_up=True)
         elif subject.is_awaited:
-            # The old source may still arrive, so its owner may still want the subject. But no
-            # hold may keep a port open that has to close.
+            # The old source may still arrive, so its owner may still want the subject, which stays
+            # while the move is held. The exception is a port that must be removed, since it would
+            # stay open meanwhile.
             yield replace(move, ignores_limit=True, is_given_up=self._is_closed_port(subject))
         # `pic:hostPolicy` does not cover ports.
         elif settings.host_policy is None or subject.port:
@@ -260,8 +280,8 @@ class Verdicts:
         if self._request.settings.auto_approve is AutoApprove.EXPLICIT:
             self.auto_approved = [change for change in changes if change.objection is None]
             changes = [change for change in changes if change.objection is not None]
-        # The limit is a share of the protected hosts: those that the policy without any protection,
-        # `OPEN`, would widen.
+        # The limit is a share of the protected hosts. A host counts as protected if a change to
+        # `OPEN`, the policy without any protection, would let in someone new.
         protected_count = sum(
             bool(find_widenings(entry.policy, OPEN)) for entry in hosts.entries if not entry.gone
         )
@@ -279,7 +299,7 @@ class Verdicts:
         """Return the changes to hold, which are all of them if there are more than `limit`.
 
         Within the limit, a change is held only if it always needs an approval (`ignores_limit`), or
-        if an earlier run has held it (`is_marked`).
+        if an earlier run has held it and has noted that with the subject (`is_marked`).
         """
         listed = list(changes)
         if len(listed) > limit:
@@ -297,14 +317,16 @@ class Verdicts:
 
         For DNS records, it yields a change for each record that would get another address.
         """
-        # Skip a subject that moves to another namespace, since that approval covers its backends.
-        # The approval of a foreign Secret covers none.
+        # Skip a subject that moves to another namespace, since the approval of the move covers its
+        # backends. `_moves` also has the uses of another namespace's Secret, whose approval covers
+        # no backend.
         moving = collect_subject_ids(
             move for move in self._moves if not isinstance(move, kinds.ForeignSecrets)
         )
         moving |= self._desired.approved_moves.keys()
         for subject in self._subjects.known.values():
-            # A hold keeps the old backend, which a port that its owner has closed must lose.
+            # A held change keeps the old backend online, which must not happen to a port that its
+            # owner wants removed.
             if subject.id in moving or self._is_closed_port(subject):
                 continue
             if isinstance(subject, RecordSubject):
@@ -356,8 +378,8 @@ class Verdicts:
         """Yield the removals that exceed the limit, or that an earlier run has held (`is_marked`).
 
         `to_remove` has the subjects that count towards the limit, by id. Earlier removals within
-        `pic:removalWindow` count too. If a removal exceeds the limit only because of those, it
-        `passes_in_time`.
+        `pic:removalWindow` count too. A removal that exceeds the limit only because of those gets
+        `passes_in_time`, since it needs no approval once they have left the window.
         """
         subjects = self._subjects
         memory = self._request.memory

@@ -1,7 +1,15 @@
 """Finds the hosts whose access a plan widens, and makes the changes to hold for them.
 
-A host has at most two such changes: one for the end of its login or its block, and one for all
-other widenings. Reports and settings call their verdict `weakened`.
+A widening is a change of access that may let in someone new, such as a dropped login or a further
+role. Reports and settings call it `weakened`. A held change is not deployed until a user approves
+it by its digest, a code that pic prints for it.
+
+A host has at most two such changes, which can be approved separately: one for the end of its login
+or its block, and one for all other widenings.
+
+The access before the change comes from the deployed (`live`) host and from its entry in the
+register, the ConfigMaps in which pic remembers each host between runs. The wanted access comes from
+its sources, the Ingresses or HTTPRoutes that ask for it.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -46,7 +54,9 @@ class SplitWidenings:
 
     Attributes:
         lost: The end of the login, the end of the block, or both.
-        changes_visibility: Whether the host gets another resource, so that no part can pass alone.
+        changes_visibility: Whether the host becomes private (for Pangolin's VPN clients only) or
+            stops being private. It then gets another resource in Pangolin, so its widenings can
+            only be deployed together.
     """
 
     lost: Sequence[Widening]
@@ -76,7 +86,7 @@ def find_widening_changes(
         moving: The hosts whose move to another namespace needs an approval. That approval shows the
             old and the new login, block and visibility, so it covers their loss, but no other
             widening.
-        desired: It has the routes of the hosts behind a Gateway.
+        desired: The desired state, which has the routes of the hosts behind a Gateway.
     """
     ingresses = request.snapshot.index_sources()
     for name, resource in hosts.planned.items():
@@ -100,7 +110,10 @@ def find_widening_changes(
             lacks_required_login=lacks_required_login,
             loses_unmanaged=_loses_unmanaged(host, planned, before, wanted),
         )
-        # Others have protected a resource that `pic:takeOver` names (`offered`).
+        # Some widenings need an approval whatever the limit is, because they drop protection that
+        # others have set: that of a resource that pic creates anew, that of a resource that
+        # `pic:takeOver` names (`offered`), or that of another host with the same backend or source,
+        # which the new host would bypass (`is_new_second_name`).
         is_taken_over = bool(host.current and host.current.offered)
         ignores_limit = access.loses_unmanaged or is_taken_over or host.is_new_second_name
         for change in _make_changes(request, host, access, is_moving=name in moving):
@@ -112,13 +125,15 @@ def _loses_unmanaged(
 ) -> bool:
     """Say whether a new resource would lack protection that no annotation has asked for.
 
-    Someone has set such protection in Pangolin, and it ends with the live resource. So the result
-    is False if pic updates that resource in place.
+    An example is a password that an administrator has set in Pangolin's dashboard. Such protection
+    is lost with the resource that has it, when pic replaces that resource or recreates a deleted
+    host. So the result is False if pic updates the live resource in place.
     """
     if host.current and not effective_access.is_replaced(planned, host.current):
         return False
-    # `entry.declared` is the access that pic itself has set. A widening that this does not explain
-    # is the loss of someone else's protection.
+    # `entry.declared` is the access that pic itself has set. A widening that shows against the
+    # whole earlier access, but not against `entry.declared`, is the loss of someone else's
+    # protection.
     by_annotations = find_widenings_to_approve(host.entry.declared, wanted)
     return any(
         widening not in by_annotations for widening in find_widenings_to_approve(before, wanted)
@@ -132,8 +147,9 @@ def _make_changes(
 
     A host that becomes private, or stops being private, gets a single change instead.
     """
-    # The run deploys at once each restriction that keeps visitors out. So the changes are measured
-    # from that stricter access, and the next run finds the same changes and digests.
+    # If an edit both restricts and widens the access, the run deploys the restrictions at once. So
+    # the widenings are measured from that stricter access. Otherwise the next run, which starts
+    # from there, would find other changes, and the digests of this run would not approve them.
     stricter = restrict_policy(access.before, access.wanted)
     stricter = replace(stricter, unseen_login=access.before.unseen_login)
     found = split_widenings(stricter, access.wanted)
@@ -149,7 +165,8 @@ def _make_changes(
             ends_block=Part.BLOCKED in lost_parts,
         )
         return
-    # A move's approval covers the login and the block, and an older CRD cannot keep them.
+    # The approval of a move to another namespace covers the login and the block. And if the
+    # operator's CRD is too old to have fields for them, a hold could not keep them.
     if found.lost and not is_moving and request.snapshot.schema.protection:
         settings = request.settings
         source = access.sources.get(host.about.key)
@@ -244,7 +261,7 @@ def report_auto_approved(
 def _list_deployed_widenings(
     passing: Sequence[GuardedChange], declared: Mapping[str, Resource]
 ) -> Iterator[tuple[HostSubject, list[Widening]]]:
-    """Yield the host of each change with its widenings, unless another hold keeps its access."""
+    """Yield each change's host with the widenings that the run deploys despite other holds."""
     for name, host in {change.subject.id: change.subject for change in passing}.items():
         if isinstance(host, HostSubject) and name in declared:
             after = effective_access.compute_policy_after(declared[name], host.current)

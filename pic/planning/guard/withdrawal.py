@@ -1,7 +1,13 @@
 """Says whether a single Ingress or route has withdrawn everything that a run would remove.
 
-A wrong setting or cluster also leaves a plan without hosts or DNS records. So pic must know the
-source, and must have read that it is deleted or no longer asks for them.
+pic refuses a run that would remove all hosts or all DNS records, because a wrong setting or a wrong
+cluster produces just such a plan. But a stack with a single Ingress must be able to delete that
+Ingress. This module tells the two cases apart. pic must know the one source, the Ingress or
+HTTPRoute that asked for the hosts, and must have read that it is deleted or no longer asks for
+them.
+
+pic knows the sources from owner references and from the register, the ConfigMaps in which it keeps
+an entry for each host and record between runs.
 """
 
 from collections.abc import Collection, Iterator
@@ -22,7 +28,11 @@ from pic.planning.sources.annotations import Switch
 
 
 class _Source(NamedTuple):
-    """A source as pic remembers it. Behind a Gateway, the register has its hash but no name."""
+    """A source as the register identifies it.
+
+    The hash stands in for the name, since the register has no names for the routes behind a
+    Gateway.
+    """
 
     kind: str
     namespace: str
@@ -57,8 +67,10 @@ def is_withdrawn_by_one_source(
 def _find_sources(live: LiveResource | LiveRecord, memory: Memory) -> set[_Source]:
     """Return the sources of a host or record, with `_UNKNOWN` for any that pic cannot name.
 
-    Only this cluster's register and owner references count. Pulumi's state would name the source
-    in a wrong cluster too, where its absence proves nothing.
+    Only the register that is stored in this cluster and the owner references count. Pulumi's state
+    also names the source, but would do so in a wrong cluster too, where the absence of the source
+    proves nothing. The source is also unknown if it may still arrive, as in a rebuilt cluster
+    (`is_awaited`).
     """
     name = make_record_id(live) if isinstance(live, LiveRecord) else live.host
     if memory.is_awaited(name):
@@ -82,7 +94,9 @@ def _find_host_sources(live: LiveResource, memory: Memory) -> Iterator[_Source]:
             yield from (_Source(names.HTTP_ROUTE, namespace, source_hash) for source_hash in hashes)
         return
     yield first
-    # An entry names one source. Its annotations have the hashes of all, and of their Gateways.
+    # An entry names only one source. But it stores the access annotations of all sources and of
+    # their Gateways, each under the object's hash (`recorded_sources`). A hash that belongs neither
+    # to the named source nor to a Gateway shows that there is another source.
     gateways = (gateway.partition("/") for gateway in entry.gateways)
     hashes.update(entry.recorded_sources)
     hashes -= {hash_source(Ref(names.GATEWAY, place, name)) for place, _, name in gateways}
@@ -100,7 +114,11 @@ def _make_source(about: Ref) -> _Source:
 
 
 def _is_read(source: _Source, snapshot: Snapshot, memory: Memory) -> bool:
-    """Say whether a source is an Ingress or route that the snapshot has unless it is deleted."""
+    """Say whether the run would have read a source if it existed, so that absence means deletion.
+
+    The source must be an Ingress or route whose kind and namespace the run has listed, and must not
+    be among the objects that pic has failed to parse.
+    """
     settings = memory.limits.settings
     if source.kind not in names.SOURCE_KINDS or not has_listed(source.kind, snapshot, settings):
         return False

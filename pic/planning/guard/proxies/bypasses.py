@@ -1,8 +1,12 @@
 """Finds the changes that would send visitors around a login or an address list of a proxy.
 
-A new class or `target` changes only the backend of a host, so its access in Pangolin looks the
-same. The register has the filters of the old proxy, since the settings may no longer name that
-proxy.
+A proxy is an ingress controller or a Gateway that a host leads to. Its filters are what it puts in
+front of a route, such as a login, an address allow list or a plugin. A new ingress class, or a
+switch to `target: routes` in `pic:gateways`, changes only the backend of a host. The host's access
+in Pangolin then looks the same, although visitors no longer pass those filters.
+
+The settings may no longer name the old proxy. So its filters also come from the register, the
+ConfigMaps in which pic keeps an entry for each host between runs.
 """
 
 from pic.model.plan import Resource
@@ -17,7 +21,8 @@ from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
 def make_filter_entry(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> ProxyEntry:
     """Return a register entry with the logins and other filters that visitors pass at a proxy.
 
-    The result also has the filters of `before`, an earlier entry, if that is for the same proxy.
+    `virtual_host` has all routes and filters that the proxy has for one host. The result also has
+    the filters of `before`, an earlier entry, if that entry is for the same proxy.
     """
     logins = {
         route_filter.filter.name for route_filter in virtual_host.filters if route_filter.is_check
@@ -41,10 +46,10 @@ def find_bypass(
 ) -> kinds.ProxyDetour | None:
     """Return a change to hold if a host's new backend lacks a filter of its old proxy; else None.
 
-    Say that Traefik asks for a login at wiki.example.com, and the host would now lead to another
-    proxy or straight to its Service. A lost login always counts. Another lost filter counts only if
-    Pangolin lets in strangers, who have no credentials. The result is None if the plan keeps the
-    host as it is live (`planned.kept`).
+    Say that Traefik asks for a login at wiki.example.com, and the plan leads the host to another
+    proxy or straight to its Service. That change must wait for a user's approval. A lost login
+    always counts. Another lost filter counts only if Pangolin lets in visitors without credentials.
+    The result is None if the plan leaves the host as it is deployed (`planned.kept`).
     """
     # `before` has the address, logins and other filters of the old proxy, and `after` of the new.
     before = host.entry.proxy

@@ -1,6 +1,10 @@
-"""Reports pic's annotations on the routes that a proxy serves at a host, but that are no sources.
+"""Reports pic's annotations on routes that are served at a host, but do not decide its access.
 
-Only the sources of a host decide its access, so these reports change no access and no approval.
+A host may lead to a proxy, which is an ingress controller or a Gateway. The proxy serves all its
+routes for that host. But only the host's sources, the Ingresses or HTTPRoutes that ask pic for the
+host, decide who gets in. So `sso: "true"` on a Traefik IngressRoute for wiki.example.com adds no
+login, although its author expects one. These reports only warn: they change no access and no
+approval.
 """
 
 from collections.abc import Collection, Iterator, Sequence
@@ -46,18 +50,20 @@ def _find_other_routes(
     snapshot = request.snapshot
     virtual_hosts = VirtualHosts(snapshot, request.settings)
     selected = {source.about for source in snapshot.ingresses if source.key not in desired.ignored}
-    # A hold keeps a new host out of the plan, or keeps a host at a proxy that it is to leave.
+    # Look at both the desired and the planned hosts. While a change waits for an approval, the plan
+    # lacks a new host, or still has a host at the proxy that it is to leave.
     for resource in (*desired.resources, *plan.resources):
         virtual_host = virtual_hosts.find_virtual_host(resource)
         if virtual_host is None:
             continue
-        # The sources of a host with an error are not known, so any selected object may be one.
+        # The sources of a host with an error are not known, so any object that pic does not ignore
+        # (`selected`) may be a source.
         sources = desired.behind_proxy.get(resource.host, selected)
         for served in virtual_host.served:
             if served.about in sources:
                 continue
-            # An Ingress with hosts of its own means its annotations for those, although its default
-            # backend also answers at other hosts.
+            # The default backend of an Ingress also answers at other hosts. If the Ingress has
+            # hosts of its own, its annotations are meant for those, and need no warning here.
             source = served.routes[0].source
             has_own_hosts = source and source.hosts and source.about in selected
             if not (has_own_hosts and all(route.is_default for route in served.routes)):
@@ -73,7 +79,8 @@ def describe_ignored_keys(served: ServedObject, host: str, sources: Collection[R
     title = served.about.title
     keys = route.pic_keys
     if route.source:
-        # Unlike an IngressRoute, it gets DNS records without opting in.
+        # Unlike an IngressRoute, an Ingress or HTTPRoute gets DNS records without opting in. So its
+        # annotations for DNS do have an effect, and are left out.
         keys = unused.list_host_keys(route.source.annotations, route.source.labels)
     enabled = annotations.parse_switch(route.annotations, _ENABLED)
     if enabled is not Switch.ABSENT:
@@ -100,6 +107,7 @@ def describe_ignored_keys(served: ServedObject, host: str, sources: Collection[R
 
 def _describe_no_effect(keys: Sequence[str]) -> str:
     """Return a text such as "KEY, which has no effect"."""
-    # With the usual limit, harmless keys could hide a protection.
+    # Allow as many keys as pic has annotations. With the usual limit on a list in a message,
+    # harmless keys could push out one that asks for protection, such as `sso`.
     listed = format_first_names([key[:MOST_SHOWN] for key in keys], len(NAMES))
     return f"{listed}, which {'has' if len(keys) == 1 else 'have'} no effect"

@@ -1,10 +1,17 @@
 """Finds the routes that have lost a login or another filter at the proxy.
 
-`missed_filters` follows each filter by itself. This module also follows whether a route has any
-login at all, for which an external check counts too. That shows the losses that block a host, and
-it is all that the registers of releases up to 0.4 know.
+A proxy is the ingress controller or Gateway that a host leads to. A filter is something that it
+puts in front of a route, such as a login, an address allow list or a plugin. If someone deletes
+Traefik's basic authentication from a route, and Pangolin asks for no login either, then strangers
+(visitors without credentials) reach the application. To notice that, pic notes the filters in the
+host's entry in the register, the ConfigMaps that it keeps between runs.
 
-`route_hashes` says how the register recognises a route.
+`missed_filters` follows each filter by itself. This module also follows whether a route has any
+login at all. An external check, in which the proxy asks another service, counts as a login here.
+The loss of a route's last login can make pic block the host. And entries from releases up to 0.4
+say only which routes had a login, so no other loss can be found with them.
+
+The entry identifies routes by short hashes, which `route_hashes` explains.
 """
 
 from collections.abc import Collection, Sequence
@@ -23,7 +30,8 @@ from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, group_by_object
 
-# An entry with logins and without any hash would read like one of release 0.3.
+# A placeholder for an entry that has logins, but no hash to store. An empty list would look like an
+# entry of release 0.3, whose logins count for the whole host.
 _NO_HASH = "-"
 # An object may have thousands of paths, and the register has little room.
 _MOST_HASHES = 100
@@ -35,12 +43,13 @@ class ProxyLogins:
 
     Attributes:
         names: The names of the filters that are a login, or have replaced one.
-        hashes: The hashes that the routes with a login give the register.
+        hashes: The hashes by which the register is to remember the routes with a login.
         open_hashes: The hashes of the routes without a login.
         before: The register's entry for this proxy.
         opened: The routes that have lost their last login, and that strangers can reach.
-        is_undecided: Whether only a later run can tell if a missing login matters.
-        filters: The same comparison for each single filter.
+        is_undecided: Whether only a later run can tell if a missing login matters. That is so while
+            the host is blocked, or pic may not list the kind of object that defines the login.
+        filters: The comparison of each single filter with the entry.
     """
 
     names: set[str]
@@ -120,7 +129,7 @@ def compare_logins(
     unlisted: Collection[str],
     owners: Collection[str],
 ) -> ProxyLogins:
-    """Return the filters of a virtual host, and the routes that have lost one.
+    """Return the filters that a proxy has for a host, and the routes that have lost one.
 
     Args:
         virtual_host: The routes and filters that the proxy has now.
@@ -129,7 +138,7 @@ def compare_logins(
         unlisted: The kinds of objects that pic has no permission to list.
         owners: The namespaces that own the host.
     """
-    # A change of the proxy is a matter for `bypasses`.
+    # An entry for another proxy is not compared, since `bypasses` judges a change of the proxy.
     if before is None or before.address != virtual_host.proxy.address:
         before = ProxyEntry(address="")
     # Release 0.3 stored the names of the logins, but no hashes. They count for the whole host.
@@ -142,7 +151,9 @@ def compare_logins(
     with_login = {route for route, names in logins.items() if names}
     for route in routes.find_vacated_routes(before.protected, with_login):
         filters = routes.filters[route]
-        # The next run counts a replacement like any login, so this run must do so too.
+        # A route may have a new filter, such as a plugin, in place of its login. The register then
+        # stores that filter among the logins, so the next run counts it as one. This run must do so
+        # too.
         logins[route] = {
             route_filter.filter.name
             for route_filter in filters
@@ -150,7 +161,8 @@ def compare_logins(
         }
     with_login_or_replacement = {route for route, names in logins.items() if names}
     lost_their_login = routes.find_vacated_routes(before.protected, with_login_or_replacement)
-    # A policy is named after its kind. If pic may not list that kind, the login may still be there.
+    # The name of a login from a policy object begins with its kind, as in
+    # `SecurityPolicy apps/door`. If pic may not list that kind, the login may still be there.
     login_may_be_hidden = any(login.partition(" ")[0] in unlisted for login in before.logins)
     opened: list[ProxyRoute] = []
     if not login_may_be_hidden:
@@ -171,7 +183,8 @@ def compare_logins(
 def _find_login_names(filters: Sequence[RouteFilter], before: ProxyEntry) -> set[str]:
     """Return the names of the logins among some filters.
 
-    A former login still counts if pic cannot read it now, or gives it another kind.
+    A filter that the entry lists as a login still counts as one, even if pic cannot read it in this
+    run, or classifies it differently.
     """
     return {
         route_filter.filter.name

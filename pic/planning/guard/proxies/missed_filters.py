@@ -1,10 +1,15 @@
-"""Follows each filter of a proxy that is not harmless, and finds the routes that it has left.
+"""Follows each filter of a proxy from run to run, and finds the routes that have lost one.
+
+A proxy is the ingress controller or Gateway that a host leads to. A filter is something that it
+puts in front of a route, such as a login, an address allow list or a plugin. Filters that pic knows
+to be harmless, because they treat all visitors alike, are not followed.
 
 pic cannot tell what a plugin or a Middleware from a file does, nor whether the filters that stay do
-its job too. So pic reports each filter that leaves a route as missed, unless a new filter takes its
-place.
+its job too. So each filter that is removed from a route may have been what kept out strangers, the
+visitors without credentials. pic reports it as missed, unless a new filter takes its place.
 
-The register keeps each filter with the hashes of its routes (see `route_hashes`).
+Between runs, the host's entry in the register (pic's ConfigMaps) keeps each filter with the hashes
+of its routes (see `route_hashes`).
 """
 
 from collections.abc import Collection, Sequence
@@ -30,7 +35,7 @@ FilterId = tuple[str, str]  # the name and the kind, since one policy may have s
 
 @dataclass(frozen=True, slots=True)
 class MissedFilter:
-    """A filter that has left routes which strangers can reach.
+    """A filter that was removed from routes which strangers can reach.
 
     Attributes:
         is_login: Whether it was of the kind `FilterKind.LOGIN`.
@@ -51,7 +56,7 @@ class FilterHistory:
         unlisted: The kinds of objects that pic has no permission to list.
 
     Attributes:
-        missed: The filters that have left.
+        missed: The filters that were removed from routes which strangers can reach.
     """
 
     def __init__(
@@ -97,8 +102,9 @@ class FilterHistory:
         filter_ids = self._routes_by_filter.keys() | self._remembered_hashes.keys()
         for filter_id in sorted(filter_ids, key=self._rank_by_importance):
             name, kind = filter_id
-            # pic blocks a host for an address list, and the end of that block needs an approval
-            # already. If the list were remembered, its removal would need a second one.
+            # The proxy sees the tunnel's address for every visitor, so an address list may admit
+            # them all, and pic blocks such a host. Lifting that block needs an approval already. If
+            # the list were remembered, removing it to end the block would need a second approval.
             is_new_list = (
                 kind == FilterKind.ADDRESS_LIST and filter_id not in self._remembered_hashes
             )
@@ -133,9 +139,10 @@ class FilterHistory:
     def _is_followed(self, filter_id: FilterId) -> bool:
         """Say whether pic follows a filter from run to run, to notice when it leaves a route.
 
-        pic follows every filter but one: an unread object, such as a Middleware, whose kind pic may
-        list. Either that object does not exist, so the proxy does not serve its route, or pic can
-        read the object by now, and follows it under its real kind.
+        The one exception is a filter from an object that pic has not read, such as a Middleware,
+        although pic may list that kind. Either the object does not exist, so the proxy does not
+        serve its route, or pic can read the object in this run, and follows it under its real kind
+        of filter.
         """
         name, kind = filter_id
         return kind != formats.UNREAD_FILTER or _parse_object_kind(name) in self._unlisted
@@ -179,10 +186,12 @@ class FilterHistory:
             return [*left]
         if kind == formats.UNREAD_FILTER:
             return []
-        # pic does not see a policy whose kind it may not list.
+        # If pic may not list the kind of object that defines the filter, such as SecurityPolicy,
+        # the filter may still be there.
         if _parse_object_kind(name) in self._unlisted:
             return [*left]
-        # The filter may be an object that pic cannot read now, or be chained by one.
+        # If the route has a Middleware or TraefikService that pic cannot read, that object may be
+        # the missing filter, or may include it in a chain.
         return [
             route
             for route in left
@@ -196,9 +205,10 @@ class FilterHistory:
 def may_replace_login(found: RouteFilter, before: ProxyEntry) -> bool:
     """Say whether a filter may stand in for a login that has left its route.
 
-    That is a login or an external check, or else a filter that is new at the host, such as a
-    plugin, since pic warns about such a filter. A filter that the settings list as `trusted` does
-    not count: it causes no warning, and might do no more than set headers.
+    A login or an external check (the proxy asks another service) always may. So may any other
+    filter that is new at the host and may keep visitors out, such as a plugin, since pic warns
+    about that filter anyway. A filter that the settings list as `trusted` does not count: it causes
+    no warning, and might do no more than set headers.
     """
     if found.is_check:
         return True
@@ -211,7 +221,9 @@ def _make_filter_id(found: RouteFilter) -> FilterId:
     kind = found.filter.kind
     if found.filter.is_unread and _parse_object_kind(name) in (MIDDLEWARE, TRAEFIK_SERVICE):
         return name, formats.UNREAD_FILTER
-    # Whether an annotation is unlisted or unknown depends on `pic:foreignProtection`.
+    # An annotation that pic does not know is `UNLISTED` or `UNKNOWN`, depending on
+    # `pic:foreignProtection`. Store one kind, so that a change of that setting does not look like a
+    # removed filter.
     if kind is FilterKind.UNLISTED:
         return name, FilterKind.UNKNOWN.value
     return name, kind.value

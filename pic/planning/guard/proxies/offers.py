@@ -1,8 +1,11 @@
 """Makes the warnings about the routes that visitors of a host already reach at its proxy.
 
-pic cannot hold a change at a proxy that is in effect already, such as a new route. It warns
-instead, and offers a digest that ends the warning. The same routes or filters may cause offers at
-many hosts.
+A proxy is an ingress controller or a Gateway that a host leads to. It serves a new route at once,
+and drops a filter such as a login at once, so pic cannot hold such a change back until a user
+approves it. pic warns instead. The warning is called an offer, because it offers a digest, a code
+with which the user accepts the change. That approval deploys nothing, and only ends the warning.
+
+The same routes or filters may cause offers at many hosts. One further digest then accepts them all.
 """
 
 from collections.abc import Sequence
@@ -20,7 +23,8 @@ class ProxyOffers:
     def __init__(self, offers: Sequence[ProxyExposure], digests: Digests) -> None:
         self._digests = digests
         self._offers = {(offer.subject.id, offer.verdict): offer for offer in offers}
-        # For each offer whose cause several hosts share: one digest for all, and their number.
+        # For each offer whose cause several hosts share: the digest that accepts it for all those
+        # hosts, and the number of those hosts.
         self._digest_and_count_by_offer = {
             offer: (digest, len(same_cause))
             for digest, same_cause in digests.group_by_joint_digest(offers).items()
@@ -36,8 +40,8 @@ class ProxyOffers:
     ) -> Notice:
         """Return a warning that begins with `message`, and ends with how to approve its offer.
 
-        `offer` is None for a host that only a held change keeps at its proxy. The warning then
-        points to that change.
+        `offer` is None if the host is to leave this proxy, and stays only because that change waits
+        for an approval. The warning then points to the waiting change.
         """
         if offer is None:
             message += ". The host stays at this proxy until you approve its held change"

@@ -1,7 +1,10 @@
 """Finds the routes that a proxy would expose at a public host, and that need an approval.
 
-That is each route that has not opted in, or that `pic:hostPolicy` does not allow. A proxy such as
-Traefik serves every route of a host, and not only the routes of its sources.
+A proxy is an ingress controller or a Gateway that a host leads to. It serves every route of the
+host, and not only those of the host's sources, the Ingresses or HTTPRoutes that ask pic for the
+host. So if one Ingress publishes `/blog` of www.example.com through Traefik, an internal Ingress
+for `/admin` of that host becomes reachable too. Each such route needs a user's approval, unless it
+has opted in and `pic:hostPolicy` allows it.
 """
 
 from collections.abc import Collection, Iterator
@@ -64,9 +67,10 @@ class OptIns:
     ) -> Iterator[ExposedItem]:
         """Yield each served route that needs an approval.
 
-        A route needs one if it has not opted in to being exposed, or if it is of a namespace that
-        neither owns the host nor may use it by `pic:hostPolicy`. A mere redirect exposes nothing.
-        If `pic:namespaces` hides namespaces from pic, one more value stands for all their routes.
+        A route needs an approval if it has not opted in to being exposed, or if it is of a
+        namespace that neither owns the host nor may use it by `pic:hostPolicy`. A mere redirect
+        exposes nothing. If `pic:namespaces` hides namespaces from pic, one more item stands for all
+        their routes.
 
         Args:
             virtual_host: The routes that the proxy serves at the host.
@@ -173,9 +177,10 @@ def make_exposed_item(
 ) -> ExposedItem:
     """Return a served object as something to approve, with its paths and its annotations of pic.
 
-    The item needs more tokens the more visitors Pangolin lets in. So an approval that was given
-    while the host had a login no longer suffices once a rule lets strangers skip that login. An
-    approval for those strangers in turn does not suffice once the host is public.
+    pic remembers an approval as tokens, which are hashes of what was approved. The more visitors
+    Pangolin lets in, the more tokens the item needs. So an approval that was given while the host
+    had a login does not suffice once a rule lets some visitors skip that login. And an approval
+    that was given with such a rule does not suffice once the host is public.
     """
     written = served.routes[0].annotations.items()
     pic_annotations = sorted(f"{key}={value}" for key, value in written if key.startswith(PREFIX))
@@ -191,11 +196,11 @@ def make_exposed_item(
 
 
 def find_hashes_beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref]) -> set[str]:
-    """Return the `source_hash` of each served object with a path beyond the host's sources.
+    """Return the `source_hash` of each served object with a path that no source asks for.
 
-    If the source asks for `/blog`, another Ingress with `/admin` goes beyond it. A rule of an
-    Ingress without `http` stands for the whole host. A default backend opts nothing in, and the
-    solver of a certificate challenge exposes nothing.
+    If the source asks for `/blog`, another Ingress with `/admin` is such an object. A source's rule
+    without `http` asks for the whole host, while its default backend asks for no path. The solver
+    of a certificate challenge exposes nothing, and is never returned.
     """
     opted_in = []
     for served in virtual_host.served:

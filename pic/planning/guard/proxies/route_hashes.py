@@ -1,13 +1,15 @@
 """Recognises the routes that a filter stood in front of, even if they have changed since.
 
-A route has three kinds of hashes: `WHOLE_HOST` for its host, and short hashes of its object and of
-each path. With each filter, the register keeps the hashes of the paths behind the filter, and of
-each object and host whose routes all have the filter. The filter has left once such a hash belongs
-only to routes without the filter.
+A filter is something that an ingress controller or a Gateway (the proxy) puts in front of a route,
+such as a login. Say that `/admin` of wiki.example.com has a login. If `/admin` later has none, pic
+must notice that, even if its Ingress was renamed or created again. But the owner must still be able
+to add an open `/health` beside the protected `/admin`.
 
-Say that `/admin` of wiki.example.com has a login. If `/admin` later has none, pic notices that,
-even if its Ingress was renamed or created again. The owner can still add an open `/health` beside
-the protected `/admin`.
+So a route is identified in three ways, all of which are called its hashes: by a short hash of each
+of its paths, by a short hash of its object, and by the constant `WHOLE_HOST` for its host. The
+register, where pic keeps its notes between runs, stores some of these with each filter: the hashes
+of the paths behind the filter, and that of each object or host whose routes all have the filter.
+The filter counts as removed once such a hash belongs only to routes without the filter.
 """
 
 from collections.abc import Collection, Iterable
@@ -26,7 +28,7 @@ class RouteHashes:
 
     Attributes:
         filters: The filters in front of each route. A route without a backend is left out, because
-            it only redirects, or only opts in.
+            it serves nothing: it only redirects, or only names the host so that pic exposes it.
     """
 
     def __init__(self, virtual_host: VirtualHost, owners: Collection[str]) -> None:
@@ -54,9 +56,9 @@ class RouteHashes:
     def find_vacated_routes(
         self, before: Iterable[str], covered: Collection[ProxyRoute]
     ) -> list[ProxyRoute]:
-        """Return the routes that a filter has left, given the hashes that it had `before`.
+        """Return the routes that have lost a filter, given the hashes stored for it (`before`).
 
-        Each of them has one of those hashes, which no route with the filter has any more.
+        Each such route has a stored hash that no route with the filter has any more.
         """
         vacated = set(before) - self.collect_hashes(covered)
         return [route for route, hashes in self._hashes.items() if not vacated.isdisjoint(hashes)]
@@ -64,11 +66,14 @@ class RouteHashes:
     def select_hashes_to_remember(self, covered: Collection[ProxyRoute]) -> list[str]:
         """Return the hashes that the register keeps for a filter.
 
-        Those are the hashes that only routes with the filter have, and the hashes of the owners'
-        paths behind the filter. The latter come last, so a caller that lacks room drops them first.
+        Those are the hashes that only routes with the filter have, and the hashes of the paths
+        behind the filter in the namespaces that own the host. The owners' paths come last, so a
+        caller that lacks room drops them first.
         """
         exclusive = self.collect_hashes(covered) - self.collect_uncovered_hashes(covered)
-        # Only an owner's filter counts beside an open route, or a guest could get the host blocked.
+        # If a route without the filter has the same path, the path is remembered only for a route
+        # of the host's owner. Otherwise another namespace could add a route with a login at the
+        # owner's open path, delete it again, and so get the host blocked for a lost login.
         of_owners = (route for route in covered if route.about.namespace in self._owners)
         paths = {short_hash for route in of_owners for short_hash in _make_path_hashes(route)}
         return [*sorted(exclusive - paths), *sorted(paths)]

@@ -1,11 +1,26 @@
 """Guards the hosts whose backend is a proxy, which serves every route of a host.
 
-An unapproved route, an unknown filter or a lost filter holds a host before strangers can reach it.
-Once they can, the proxy serves each change at once, and pic mostly warns. It blocks a host only for
-an address list, for an unknown filter on a new route of the host's owner, and for a lost login.
+A proxy is an ingress controller or a Gateway. It serves more than the host's sources, the Ingresses
+or HTTPRoutes that ask pic for the host: a route of any namespace for wiki.example.com is exposed
+with that host. The proxy may also put filters in front of a route, such as a login, an address
+allow list or a plugin. Three things need a user's approval: a route that has not opted in, a filter
+whose effect pic does not know, and the loss of a filter.
 
-Each approved path of a namespace, and each approved filter with its content, has a token. A
-resource and its register entry keep their tokens in the field `shared`.
+As long as strangers (visitors without credentials) cannot reach these things, pic holds the change
+that would let them: it is not deployed until it is approved. Once the host is online, the proxy
+serves each edit at once, so pic mostly just warns. Such a warning is called an offer. pic blocks a
+host in only three cases: for an address list, which sees the tunnel's address for every visitor and
+so may admit them all, for an unknown filter on a new route of the host's owner, and for a lost
+login.
+
+Each approved path of a namespace, and each approved filter with its content, has a token, which is
+usually a hash. A planned resource carries its tokens in the field `shared`. From there they go to
+the host's entry in the register, the ConfigMaps that pic keeps between runs.
+
+In this module, a virtual host is all that a proxy serves for one host. A host is `live` if it is
+deployed. A resource is `kept` if the run declares it as it is live, because its change is held or
+its source has an error. A host is `withheld` if pic blocks it, or leaves it unpublished, until some
+cause ends.
 """
 
 from collections import defaultdict
@@ -67,8 +82,8 @@ class SharedHostGuard:
         self.offers: list[kinds.ProxyExposure] = []
         # The hosts that are blocked until the loss of their proxy's login is approved.
         self._blocked_for_lost_login: set[str] = set()
-        # With `pic:foreignProtection: hold`, a lost login can block its host, and an unlisted kind
-        # needs an approval.
+        # With `pic:foreignProtection: hold`, a lost login can block its host. And if pic may not
+        # list some kind of route or filter, a new host needs an approval for what that may hide.
         self._is_strict = request.settings.foreign_protection is ForeignProtection.HOLD
         # An older CRD of the operator has no field for a block.
         self._can_block = request.snapshot.schema.protection
@@ -113,19 +128,22 @@ class SharedHostGuard:
             return
         # This is None unless the host is live or in the register.
         known_host = self._hosts.known.get(planned.host)
-        # No visitor reaches the proxy through a closed host, so it counts as one that returns.
+        # No visitor reaches the proxy through a closed host, which pic has blocked in place of
+        # deleting it. So it is judged like a removed host that returns.
         live = known_host.live if known_host and not known_host.is_closed else None
         # A live object that Kubernetes is deleting (`going`) does not count.
         is_behind = live is not None and not live.going and self._leads_to(live, virtual_host)
         if known_host and is_behind and not moves.changes_owners(known_host.entry, planned):
             self._judge_live_host(known_host, planned, virtual_host)
-        # The host is new at this proxy or has new owners. Files alone cannot show what is new.
+        # The host is new at this proxy or has new owners. A review of manifest files alone does not
+        # know what is deployed, so it cannot tell that, and judges nothing.
         elif self._request.snapshot.knows_deployed_hosts:
             self._judge_new_host(planned, virtual_host, is_behind=is_behind)
             logins = self._compare_logins(planned, virtual_host)
             if former_host and logins.routes_with_lost_filter:
                 self.changes.append(logins.make_change(former_host))
-                # While its move is held, a live host already leads to the routes of the new owners.
+                # Holding a move to new owners is not enough, since the live host already leads to
+                # their routes at the proxy. So a lost login blocks the host.
                 if logins.routes_with_lost_login:
                     self._blocked_for_lost_login.add(planned.host)
 
@@ -155,10 +173,13 @@ class SharedHostGuard:
     ) -> None:
         """Hold, block or only warn about a host that is live behind its proxy already.
 
-        A host that loses its block or its login in Pangolin counts as new, and keeps its access
-        while something at the proxy needs an approval. Anything else is reachable already. It
-        blocks the host if the owner's route has caused it and the target can block, or becomes an
-        offer, which only warns.
+        If the host is to lose its block or its login in Pangolin, it gets new visitors. It is then
+        judged like a new host, and keeps its present access while something at the proxy needs an
+        approval.
+
+        In any other case, visitors reach the routes already. pic blocks the host if a route of its
+        owner has lost a login (`_loss_blocks_host`), or is new and has an unknown filter, provided
+        that the host can be blocked. Everything else becomes an offer, which only warns.
         """
         unapproved = self._find_unapproved(
             planned, virtual_host, self._find_approved_tokens(planned)
@@ -216,7 +237,7 @@ class SharedHostGuard:
         return is_by_owner and self._is_strict and self._can_block
 
     def _is_kept_at_old_proxy(self, host: str, virtual_host: VirtualHost) -> bool:
-        """Say whether a host stays at this proxy only because of a hold.
+        """Say whether a host stays at this proxy only because a change waits for an approval.
 
         Its sources ask for another backend, or no longer ask for the host. `_judge_host` looks only
         at the planned backend, so it has not judged this proxy.
@@ -231,7 +252,9 @@ class SharedHostGuard:
     def _compare_logins(self, resource: Resource, virtual_host: VirtualHost) -> ProxyLogins:
         """Return the logins at a host's proxy, compared with the logins in the register.
 
-        They are judged under the access that the sources ask for, so a hold hides no loss.
+        The routes are judged under the access that the sources ask for. Otherwise a login that
+        Pangolin keeps only until a held change is approved would hide that the proxy has lost its
+        login.
         """
         # This also finds a protected host that was removed, and may return without a login.
         entry = self._request.memory.find_last_entry(resource.host)
@@ -295,8 +318,9 @@ class SharedHostGuard:
     def _find_owner_namespaces(self, resource: Resource) -> Collection[str]:
         """Return the namespaces that own a host.
 
-        Behind a Gateway, those are its `tenants`, since the resource is in the Gateway's namespace.
-        If the resource names none, the register may know the owners.
+        Behind a Gateway, the resource is in the Gateway's namespace, so it lists the namespaces
+        that own the host as its `tenants`. If the resource lists none, the register may know the
+        owners.
         """
         entry = self._find_current_entry(resource)
         if resource.tenants:
@@ -312,7 +336,7 @@ class SharedHostGuard:
         )
 
     def _find_claiming_sources(self, resource: Resource) -> Sequence[Ref]:
-        """Return the Ingresses and routes that claim a host; none if it moves to new owners."""
+        """Return the Ingresses and routes that ask for a host; none if it moves to new owners."""
         planned = self._hosts.planned.get(resource.host)
         entry = self._find_current_entry(resource)
         if planned is None or (entry and moves.changes_owners(entry, planned)):
@@ -329,8 +353,9 @@ class SharedHostGuard:
     ) -> Unapproved:
         """Return the routes and unknown filters at a host's proxy that still need an approval.
 
-        `approved` has the tokens of what is approved already. The owner's further routes need no
-        approval, unless the host `is_new` and they have more paths than its sources.
+        `approved` has the tokens of what is approved already. Other routes in an owner's namespace
+        usually opt in just by being there. They do not if the host `is_new` and they have paths
+        that its sources do not ask for.
         """
         entry = self._find_current_entry(resource)
         policy = self._compute_effective_policy(resource)
@@ -371,7 +396,12 @@ class SharedHostGuard:
     def settle_list_blocks(self, builder: PlanBuilder) -> None:
         """Drop each planned block for an address list that a hold makes needless; report the rest.
 
-        The planned host keeps its block, since that is what an approval would deploy.
+        Planning blocks a host if strangers would pass an address list of its proxy, as after the
+        removal of its login in Pangolin. While that removal is held, the login still keeps
+        strangers out, so the block would only lock out the host's users.
+
+        Only the resource in `builder` loses its block. The planned host keeps it, since that is
+        what an approval would deploy.
         """
         for name, warning in self._list_blocks.items():
             resource = builder.resources.get(name)
@@ -395,7 +425,8 @@ class SharedHostGuard:
         policy = self._compute_effective_policy(unblocked)
         if virtual_host is None or virtual_host.find_bypassed_lists(policy):
             return True
-        # The host was judged as blocked, so nothing else guards a route that has lost its filter.
+        # `_judge_host` saw the host as blocked, and so ignored any filter that its routes have
+        # lost. If there is such a route, only the block protects it.
         logins = lost_logins.compare_logins(
             virtual_host, host.entry.proxy, policy, self._opt_ins.unlisted, host.owners
         )
@@ -422,8 +453,8 @@ class SharedHostGuard:
             resource = self._with_its_gateway(builder.resources[host])
             approved = self._find_approved_tokens(resource)
             planned = self._hosts.planned.get(host)
-            # The entries differ while a move is held. The old owners then still have the host, so
-            # what was approved for the new owners does not count.
+            # The two lookups differ while a move to new owners is held. The old owners then still
+            # have the host, so what was approved for the new owners does not count.
             if planned and self._find_current_entry(planned) is self._find_current_entry(resource):
                 approved |= newly_approved[host]
             if virtual_host := self._virtual_hosts.find_virtual_host(resource):
@@ -434,7 +465,8 @@ class SharedHostGuard:
             elif resource.kept and (entry := self._find_current_entry(resource)):
                 tokens = tuple(sorted(approved))
                 builder.resources[host] = replace(resource, shared=tokens, proxy=entry.proxy)
-        # A withheld host that is not published gets an entry too, which must forget nothing.
+        # A withheld host that is not published gets a register entry too. That entry must keep the
+        # host's approvals and the last known state of its proxy.
         for host in builder.withheld.keys() - builder.resources.keys():
             withheld = builder.withheld[host]
             last_entry = self._request.memory.find_last_entry(host)
@@ -473,7 +505,8 @@ class SharedHostGuard:
             shared=tokens,
             proxy=logins.merge_with_entry(proxy_entry, has_unapproved_loss=has_unapproved_loss),
         )
-        # The register makes the entry of a withheld host from this, so it must have the proxy too.
+        # The entry of a withheld host is made from `withheld.resource`, so that resource needs the
+        # tokens and the state of the proxy too.
         if withheld := builder.withheld.get(host):
             builder.withheld[host] = replace(withheld, resource=builder.resources[host])
         self._block_for_filters(builder, unapproved, is_reported=is_reported)
@@ -503,7 +536,8 @@ class SharedHostGuard:
     ) -> tuple[str, ...]:
         """Return the approval tokens that the register must keep for a host.
 
-        They depend on the items that would need an approval if the host were new.
+        The tokens are chosen by the items that would need an approval if the host were new, which
+        is the strictest case.
         """
         if not approved:
             return ()
@@ -518,8 +552,10 @@ class SharedHostGuard:
     ) -> tuple[str, ...]:
         """Return the hashes of a host's backends.
 
-        With them, pic recognises a second name of the host after its routes are gone. Every host
-        needs them, because it may get a password in the dashboard before the next run.
+        With these hashes, `second_names` notices that a new public host leads to the same backend,
+        and so would bypass this host's password from Pangolin's dashboard, even after this host's
+        routes are gone. Every host needs them, because it may get such a password before the next
+        run.
         """
         sources = self._sources_by_host.get(resource.host, ())
         hashes = reached.compute_proxy_backend_hashes(virtual_host, sources, self._request.snapshot)
@@ -531,8 +567,8 @@ class SharedHostGuard:
         """Return the routes and filters that the register must keep for a host.
 
         Those are the filters that visitors pass, the routes that strangers can reach (`public`),
-        and the routes that have claimed the host (`sources`). A route is stored as a short hash,
-        its hash.
+        and the routes that have asked for the host (`sources`). Each route is stored as a short
+        hash.
         """
         virtual_host = unapproved.virtual_host
         entry = self._find_current_entry(resource)
@@ -546,7 +582,8 @@ class SharedHostGuard:
             for served in virtual_host.served
             if served.about not in unapproved_new_routes
         }
-        # A filter that visitors pass without an approval is not new if its route is renamed.
+        # Note the unapproved filters that visitors pass already. If such a route is renamed, it
+        # then does not count as a new route with an unknown filter, which would block the host.
         for route_filter in unapproved.unknown:
             if route_filter.route.about not in unapproved_new_routes:
                 public.update(ExposedItem.of_filter(route_filter).approvals)
@@ -580,9 +617,10 @@ class SharedHostGuard:
     ) -> None:
         """Block a planned host for a bypassed address list or a new route's unknown filter.
 
-        An address list is bypassed if strangers would pass it with the tunnel's local address.
-        Nothing happens if the target cannot block a host. `is_reported` says that a held change
-        already reports the unknown filter, so that no second notice is needed.
+        An address list is bypassed if strangers would pass it, because the proxy sees the tunnel's
+        local address for every visitor. Nothing happens if the operator's CRD has no field for a
+        block. `is_reported` says that a held change already reports the unknown filter, so that no
+        second notice is needed.
         """
         virtual_host = unapproved.virtual_host
         host = virtual_host.host
@@ -606,7 +644,8 @@ class SharedHostGuard:
     def _withhold_host(self, builder: PlanBuilder, resource: Resource) -> None:
         """Block a host in Pangolin, while the register keeps the access that it would have had.
 
-        The block so ends with its cause, and lifting it needs no approval of its own.
+        The register does not record the block as part of the host's access. So the block ends with
+        its cause, and lifting it needs no approval of its own.
         """
         host = resource.host
         builder.block_host(
@@ -624,8 +663,8 @@ class SharedHostGuard:
     def warn_of_exposures(self, declared: Mapping[str, Resource], digests: Digests) -> None:
         """Warn about the routes and filters that visitors reach already, and nobody approved.
 
-        `declared` has the resources that will be deployed. If a host has an offer, a change whose
-        approval only ends this warning, the warning names its digest.
+        `declared` has the resources that will be deployed. If a host has an offer, the warning
+        names its digest, the code with which a user accepts the exposure and ends the warning.
         """
         offers = ProxyOffers(self.offers, digests)
         for resource, virtual_host in self._list_unblocked_hosts(declared):
@@ -639,8 +678,9 @@ class SharedHostGuard:
     ) -> None:
         """Warn if strangers reach a route of a host that has lost a login or another filter.
 
-        If a hold keeps the host at its old proxy, nobody has judged that proxy. The loss is then
-        looked for here, and the host gets the usual notices about the proxy's filters too.
+        If a held change keeps the host at its old proxy, `_judge_host` has not looked at that
+        proxy. This method then looks for the loss itself, and adds the usual notices about the
+        proxy's filters too.
         """
         host = resource.host
         offer = offers.get_offer(host, Verdict.WEAKENED)
@@ -664,8 +704,9 @@ class SharedHostGuard:
         """Warn if visitors of a host reach routes or unknown filters that nobody has approved."""
         host = resource.host
         offer = offers.get_offer(host, Verdict.SHARED)
-        # A host that has to stay at its old proxy has no offer, and still exposes its routes. So
-        # does one that was judged with a block, which a hold has made needless.
+        # Two kinds of hosts expose routes without having an offer: a host that has to stay at its
+        # old proxy, and a host that was judged as blocked before `settle_list_blocks` dropped the
+        # block.
         if offer is None and not (resource.kept or host in self._list_blocks):
             return
         unapproved = self._find_unapproved(resource, virtual_host, approved=set(resource.shared))
@@ -733,14 +774,17 @@ def _is_on_new_route(route_filter: RouteFilter, before: ProxyEntry | None) -> bo
     the result is False.
     """
     route = route_filter.route
-    # An external check or an unread proxy is no reason to block a host.
+    # A check by an external service, or a proxy whose policies pic cannot read, is no reason to
+    # block a host.
     if route_filter.filter.kind in UNVERIFIED:
         return False
-    # pic cannot tell if the filter may not apply (`doubt`), or if the register lacks the routes. It
-    # lacks them after a run of release 0.2 or older, and after one that could not list their kind.
+    # The answer is unknown if the filter may not apply (`doubt`), or if the register has no list of
+    # the public routes. It has none after a run of release 0.2 or older, and lacks the routes of a
+    # kind that the last run could not list.
     if route_filter.doubt or before is None or route.about.kind in before.public:
         return False
-    # A known filter of the Gateway already stood in front of the host's other public routes.
+    # A filter on the Gateway itself is not new if the register has it, since it already stood in
+    # front of the host's other public routes.
     is_of_gateway = route.listener and route_filter.filter in route.listener.gateway.source.filters
     if is_of_gateway and route_filter.filter.name in before.filters and before.public:
         return False

@@ -1,9 +1,15 @@
 """Defines the unapproved routes and filters at a host's proxy, and how long an approval lasts.
 
-An approval is for a path of a namespace at one host, and for a filter also for its content. It does
-not name the route, so it survives if the route is renamed or created again.
+A proxy is an ingress controller or a Gateway that a host leads to. Two things there need a user's
+approval. One is a route that has not opted in to being exposed. The other is an unknown filter, a
+step in front of a route (such as a plugin) of which pic cannot tell whether it keeps out visitors
+who come through the tunnel.
 
-The register stores each approval as a token, which is mostly a hash.
+An approval covers one path of one namespace at one host. For a filter, it also covers the filter's
+content. It does not name the route, so it survives if the route is renamed or created again.
+
+The register, where pic keeps an entry for each host between runs, stores an approval as tokens.
+Most tokens are hashes of what was approved.
 """
 
 from collections.abc import Collection, Iterable, Sequence
@@ -22,8 +28,8 @@ class ExposedItem:
     """A route or a filter that visitors of a host reach only after an approval.
 
     Attributes:
-        token: Names the item in a digest. Up to release 0.3, the register kept this token as the
-            approval, so it still counts as one.
+        token: Identifies the item in a digest, the code with which a user approves it. Up to
+            release 0.3, the register kept this token as the approval, so it still counts as one.
         approvals: The tokens that the register keeps once the item is approved.
         cause: The name of the route or filter, which is the same at every host.
         description: Describes a route in a message.
@@ -56,10 +62,11 @@ def select_kept_tokens(
 ) -> set[str]:
     """Return the tokens that the register keeps for a host, given its `approved` tokens.
 
-    `present` has all items that need an approval at the host now. Each approved one keeps its
-    `approvals`, which also replace a token of release 0.3. A token that begins with `LASTING` stays
-    even while its route is absent, unless there are too many. A host that the run keeps as it is
-    (`is_held`) keeps every token, since it may need them for its next proxy.
+    `present` has all items at the host that need an approval, whether they have one or not. Each
+    approved item keeps its `approvals`, which also replace a token of release 0.3. A token that
+    begins with `LASTING` stays even while its route is absent, unless there are too many. A host
+    that the run leaves as it is deployed (`is_held`) keeps every token, since a waiting change may
+    lead it to another proxy where it needs them.
     """
     needed = {
         token for exposed in present if exposed.is_approved(approved) for token in exposed.approvals
@@ -78,7 +85,7 @@ class Unapproved:
 
     Attributes:
         routes: The routes that have not opted in.
-        unknown: The unknown filters that strangers can reach.
+        unknown: The unknown filters that visitors without credentials can reach.
         on_new_routes: The unknown filters whose route was not public in the last run.
         owners: The namespaces that own the host.
     """
@@ -102,7 +109,8 @@ class Unapproved:
         unknown one, such as a plugin, may be meant to keep visitors from the internet out. The
         proxy serves the new route at once, so only a block of the whole host keeps it unexposed.
         """
-        # Another namespace must not be able to close the host in this way.
+        # Only an owner's route counts, or any namespace could get the host blocked by adding a
+        # route.
         return any(
             route_filter.route.about.namespace in self.owners for route_filter in self.on_new_routes
         )
