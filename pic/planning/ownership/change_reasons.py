@@ -1,7 +1,11 @@
-"""Explains why a live host or DNS record is removed, or why a host loses its protection.
+"""Explains why an existing host or DNS record is removed, or why a host loses its protection.
 
-The reason comes from the source that the live object names as its owner: that source is gone, is
-ignored, does not get the host, or no longer asks for it.
+A report gives a cause for each such change, such as "Ingress shop/web was deleted". The cause comes
+from the source, which is the Ingress, HTTPRoute or Service that asked for the host. The live
+object, meaning the one that exists in the cluster or in Pangolin, names its source as its owner.
+That source is gone, is ignored, does not get the host, or no longer asks for it.
+
+Some causes also need the host's entry in the register, pic's record of what it last deployed.
 """
 
 from collections import defaultdict
@@ -58,8 +62,8 @@ def explain_lost_protection(
         entry = request.memory.find_entry(live.host)
         if http.sso and not resource.spec.http.sso:
             lost[live.host].add(SSO)
-        # pic itself may block a host during a hold. No annotation has asked for that block, so
-        # none can be named when it ends.
+        # pic itself may block a host while a change waits for an approval. No annotation has asked
+        # for that block, so the cause must not blame a missing annotation when the block ends.
         is_for_hold = entry and entry.is_blocked_by_guard and not entry.block_access
         if http.block_access and not (is_for_hold or resource.spec.http.block_access):
             lost[live.host].add(BLOCK)
@@ -120,7 +124,8 @@ def find_garbage_collected_hosts(
         for host, entry in after.items()
         if entry.gone_by is GoneBy.KUBERNETES and not entry.has_left
     )
-    # An object that a finalizer keeps, or that someone has taken over, still exists.
+    # A host is not deleted if its object still exists, because a finalizer delays the deletion or
+    # someone has taken the object over.
     existing = {resource.host for resource in live} if gone else set()
     entries = (before.hosts.get(host) for host in gone if host not in existing)
     return tuple(entry for entry in entries if entry and not entry.gone)
@@ -250,7 +255,8 @@ def explain_missing_annotations(
         for name in sorted(lost_names, reverse=True)
         for ingress in sources
     )
-    # pic does not remember whether a route or its Gateway had asked, so it names both.
+    # An HTTPRoute inherits annotations from its Gateway. pic does not remember which of the two had
+    # the annotation, so the cause names both.
     gateways: list[str] = []
     for source in sources:
         if source.route and not all(_has_annotation(source, name) for name in lost_names):
@@ -270,9 +276,10 @@ def find_dropped_annotations(
     """Return a host's Ingress, and the names of the annotations that it no longer has.
 
     The result is None unless the host has a single Ingress, which surely had the annotations
-    `lost_names`. A protection can have other causes: a route inherits it, `pic:defaultLogin`
-    implies a login, and someone may have set a block by hand. Roles and users imply a login too, so
-    their annotations are named in place of `sso`.
+    `lost_names`. pic cannot be sure if the protection may have had another cause: a route inherits
+    annotations, `pic:defaultLogin` implies a login, and someone may have set a block by hand.
+    `sso-roles` and `sso-users` imply a login too, so if the host had roles or users, the result
+    names those annotations in place of `sso`.
     """
     owner = _find_sole_registered_source(resource, entry)
     if owner is None:
@@ -323,7 +330,7 @@ def may_have_pangolins_login(entry: HostEntry, live: LiveResource | None) -> boo
 
 
 def _explain_annotation(ingress: Ingress, name: str) -> Cause:
-    """Return a sentence with the value of a source's annotation, or that it is missing.
+    """Return a sentence that gives the value of a source's annotation, or says it is missing.
 
     If `sso` is missing, the sentence also names the annotations for roles and users, `MEMBERS`,
     unless the source has one of them.

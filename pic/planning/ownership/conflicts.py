@@ -1,9 +1,13 @@
 """Decides which stack keeps a host or a DNS record that several stacks want.
 
-The stack whose register entry is the oldest keeps it, and of two with equal times the one whose
-name sorts first. Every stack reads the same registers, so all of them come to one result without
-talking to each other. The loser removes its copy in its next run, which counts towards no limit.
-The host then has the access that the winner asks for: both stacks warn, and nothing is held.
+Say that the stacks `blue` and `green` have both created wiki.example.com. Each stack has a
+register: ConfigMaps with an entry for each of its hosts and DNS records. The stack with the older
+entry keeps the host. If the times are equal, the stack whose name sorts first keeps it. Every stack
+reads all registers, so all stacks come to one result without talking to each other.
+
+The loser removes its copy in its next run, and that does not count towards its limit on removals.
+The host then has the access that the winner asks for. Both stacks warn, and neither waits for an
+approval.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -40,7 +44,7 @@ class Conflict(Generic[Entry]):
 
 
 def find_holder(others: Iterable[OtherStackEntry[Entry]]) -> OtherStackEntry[Entry] | None:
-    """Return the first of the other stacks' entries that is not gone; None if all are gone."""
+    """Return the first entry of another stack that has not removed the name; else None."""
     return next((other for other in others if not other.entry.gone), None)
 
 
@@ -55,7 +59,7 @@ def find_current_conflict(
     memory: Memory,
     is_live: Callable[[OtherStackEntry[Entry]], bool],
 ) -> Conflict[Entry] | None:
-    """Return the conflict over a host or record that is live in two stacks; None if there is none.
+    """Return the conflict over a host or record that exists in two stacks; else None.
 
     Args:
         own: This stack's entry as it is stored, since only what both stacks can read may decide.
@@ -63,7 +67,8 @@ def find_current_conflict(
         memory: Has the name of this stack.
         is_live: Says whether the object or the record of another stack's entry exists.
     """
-    # A stack that has lost marks its entry as gone first, and its deletion may then have failed.
+    # A stack that has lost sets `gone` in its entry before it deletes its copy. The deletion may
+    # have failed, so such an entry can still be in conflict.
     if own is None or (own.gone and not has_lost_conflict(own)):
         return None
     # A damaged entry has no time, so it cannot win. Nor can the entry of a stack that may deploy to
@@ -102,24 +107,25 @@ def _was_in_conflict(removed: Entry, own: Entry) -> bool:
         return False
     if has_lost_conflict(removed):
         return True
-    # Within one namespace, the host has only passed from one stack to the other.
+    # If both entries name one namespace, there was no conflict: the host has only been handed over
+    # from one stack to the other.
     return parse_time(removed.since) < own_start < other_end and removed.namespace != own.namespace
 
 
 def find_record_conflict(
     name: str, foreign: Sequence[LiveRecord], memory: Memory
 ) -> Conflict[RecordEntry] | None:
-    """Return the conflict over a live DNS record of this stack; None if there is none.
+    """Return the conflict over a DNS record that this stack has in Pi-hole; else None.
 
     Args:
         name: The id of the record.
-        foreign: The live records with that id that are not this stack's.
+        foreign: The records in Pi-hole that have this id and are not this stack's.
         memory: Has the registers.
     """
     addresses = {record.ip for record in foreign}
     others = memory.list_other_stack_records(name) if foreign else ()
     own = memory.stored.records.get(name)
-    # Another stack's entry counts as live if Pi-hole has a foreign record with its address.
+    # The other stack's record exists if Pi-hole has a foreign record with the entry's address.
     return find_current_conflict(
         own, others, memory, is_live=lambda rival: rival.entry.ip in addresses
     )

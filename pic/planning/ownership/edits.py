@@ -1,7 +1,9 @@
-"""Tells by the register whether someone has edited a host in Pangolin. No I/O.
+"""Finds out whether someone has edited a host in Pangolin since pic deployed it. No I/O.
 
-A host whose Ingress is broken, or whose change waits for an approval, is planned as it is live. So
-its plan cannot show an edit. The host's entry in the register can.
+Normally an edit shows as a difference between the plan and the live host, the one that Pangolin
+has. But if the host's Ingress is broken, or its change waits for an approval, the plan copies the
+live host, edits included. So this module compares the live host with its entry in the register,
+where pic has recorded what it last deployed.
 """
 
 from dataclasses import replace
@@ -17,7 +19,8 @@ from pic.model.backends import HealthCheck
 from pic.model.plan import LiveResource
 from pic.model.register import HostEntry
 
-# Each distinct health check multiplies the declarations to try by five.
+# Each distinct health check multiplies the declarations that `has_edited_backends` tries by up to
+# five. With more checks than this, it gives up.
 _MOST_CHECKS = 4
 # Pangolin gives this to a backend for which pic names no priority.
 _DEFAULT_PRIORITY = 100
@@ -26,8 +29,10 @@ _DEFAULT_PRIORITY = 100
 def has_edited_backends(live: LiveResource, entry: HostEntry) -> bool:
     """Say whether a host's live backends differ from the last deployed ones; False if unknown.
 
-    The register has only a hash of the deployed resource, and Pangolin fills in defaults. So this
-    tries each declaration that could have led to the live backends.
+    The register has only a hash of what pic declared, and Pangolin fills in defaults. A backend
+    with the priority 100, for example, may have been declared with that priority or with none. So
+    this hashes each declaration that could have led to the live backends. They are edited if none
+    matches.
     """
     deployed_hash = serialise.parse_deployed_hash(entry.spec_hash)
     # This needs a stored hash, and backends that pic has read in full from Pangolin itself.
@@ -44,7 +49,8 @@ def has_edited_backends(live: LiveResource, entry: HostEntry) -> bool:
     # Each combination has one possible declaration for each live health check.
     check_combinations = product(*map(_list_possible_declarations, live_checks))
     backend_lists = without_default_priority, live_backends
-    # The hash has the names of the members, and the entry follows one who has been renamed since.
+    # The hash covers the names that roles and users had at the deployment. If one has been renamed
+    # since, `entry.access` has the new name, so the old names have to be tried too.
     former = build_former_lists(entry.access, entry.former_names).with_defaults(entry.access)
     accesses = {entry.stored_access or entry.access, former}
     for candidates, declared_checks, access in product(backend_lists, check_combinations, accesses):
@@ -77,11 +83,13 @@ def without_added_members(access: Access, deployed: Access) -> Access:
         live_members = getattr(access, part)
         deployed_members = getattr(deployed, part)
         if live_members and deployed_members:
-            # pic itself may narrow `*@example.com` to one address.
+            # `is_admitted` also accepts ann@example.com if pic deployed `*@example.com`, since pic
+            # itself may narrow that pattern to one address.
             still_live = tuple(
                 member for member in live_members if is_admitted(member, deployed_members)
             )
-            # Pangolin cannot store an empty whitelist, so that case is left to the guard.
+            # Pangolin cannot store an empty whitelist of emails. So if no address would remain, the
+            # live list stays, and the guard (`pic.planning.guard`) judges it.
             if still_live or part is not Part.EMAILS:
                 lists[part.value] = still_live
     return replace(access, **lists)

@@ -1,7 +1,14 @@
 """Finds the settings of a resource in Pangolin that pic cannot make again. No I/O.
 
-That is any access from the dashboard, a share link, and a header that no annotation gives. pic
-tells these from its own work by the host's entry in the register.
+Say that someone gives wiki.example.com a password in Pangolin's dashboard. No Ingress describes
+that password, so it is lost for good if pic deletes the resource. This applies to any access
+setting from the dashboard, to a share link, and to a header that no annotation gives.
+
+The host's entry in the register, pic's record of its deployments, says what pic has set. Any other
+setting of the live resource (the one in Pangolin) is hand-made. Two things complicate that. While a
+change is held, which means that it waits for an approval, pic may copy hand-made settings into the
+entry. And pic writes the entry before the resource. Until a run has confirmed that second write,
+the resource may still have settings of pic that the entry lacks.
 """
 
 from collections.abc import Iterable, Sequence
@@ -39,10 +46,13 @@ def find_access(live: LiveResource, memory: Memory) -> AccessPolicy:
     """
     entry = _find_or_make_entry(live, memory)
     live_policy = live.policy
-    # A hold may have copied a login or rules from the dashboard into the entry.
+    # A hold may have copied a login or rules from the dashboard into the entry. `unmanaged` lists
+    # them, so they still count as hand-made.
     copied = entry.unmanaged
     has_own_login = entry.sso and not copied.sso
-    # A private host always has a login, and a withheld one may have got it for the hold.
+    # Two other logins are not hand-made either. A private host, which only VPN clients reach,
+    # always has one. And a `withheld` host, which pic blocks during a hold, may have got one from
+    # pic in place of a protection that pic cannot write.
     has_login_for_hold = entry.withheld and entry.policy.has_login and not copied.sso
     # An unconfirmed write may have failed to remove something that pic had set.
     to_clear = memory.find_access_to_clear(live.host)
@@ -76,7 +86,8 @@ def find_access(live: LiveResource, memory: Memory) -> AccessPolicy:
 def find_login(live: LiveResource, memory: Memory) -> AccessPolicy:
     """Return the login methods of a resource that pic has not set; `OPEN` if it has none.
 
-    The result has only what Pangolin's list shows, so a whitelist has no addresses.
+    The result has only what Pangolin's list of resources shows, so a whitelist of emails has no
+    addresses.
     """
     live_policy = live.policy
     # A killed run may leave a resource without backends, and with Pangolin's default login.
@@ -107,8 +118,8 @@ def has_address_list(live: LiveResource, memory: Memory) -> bool:
 def _find_or_make_entry(live: LiveResource, memory: Memory) -> HostEntry:
     """Return the entry with the access that pic has set for a live host.
 
-    An expired entry counts, since a deletion may have failed. Without any entry, one is made from
-    the live host, so its login and its access count as pic's.
+    Even the expired entry of a removed host counts, since the deletion may have failed. Without any
+    entry, one is made from the live host, so its login and its access count as pic's.
     """
     return memory.register.hosts.get(live.host) or make_entry_from_live(live)
 

@@ -1,4 +1,12 @@
-"""Looks up live objects by host or owner, and turns a live object into its own declaration."""
+"""Looks up live objects by host or owner, and turns a live object into its own declaration.
+
+A live object is what exists for a host: a PangolinResource in the cluster, or a resource in
+Pangolin itself. Planning asks here whether a host such as wiki.example.com has one already, and
+whether this stack may change it. The answers also draw on the register, in which pic keeps an entry
+with the owner and the access of each host.
+
+A source is an Ingress, an HTTPRoute or a Service. It claims a host by asking for it.
+"""
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
@@ -24,9 +32,9 @@ class Inventory:
     """The live objects of a run, grouped by who owns them (`OwnerKind`) and by host.
 
     "Ours" means this stack's. The earlier stack is the one in `pic:adoptFrom`, and the predecessor
-    is the Go controller. An object that Kubernetes is deleting counts as gone, if it was ours or
-    could be taken over. Only `going`, `get_terminating_objects`, `list_reserving_objects` and
-    `get_source_objects` return such an object.
+    is the Go controller that pic replaces. An object that Kubernetes is deleting counts as gone, if
+    it was ours or could be taken over. Only `going`, `get_terminating_objects`,
+    `list_reserving_objects` and `get_source_objects` return such an object.
 
     Attributes:
         adopt: Whether objects of the predecessor may be taken over.
@@ -47,7 +55,8 @@ class Inventory:
         self._going: dict[str, list[LiveResource]] = defaultdict(list)
         for resource in sorted(live, key=_KEY):
             kind = memory.classify_owner(resource)
-            # A tenant may have edited the host of an object that is or becomes ours (`USABLE`).
+            # Whoever may write in a namespace can edit the host of an object there. So an object
+            # that is or becomes ours (`USABLE`) is indexed by the host that pic made it for.
             self._add_to_indexes(
                 memory.with_registered_host(resource) if kind in USABLE else resource, kind
             )
@@ -119,13 +128,14 @@ class Inventory:
         return entry if entry and entry.namespace == namespace and not entry.gone else None
 
     def collect_former_names(self, source: Ingress) -> tuple[FormerName, ...]:
-        """Return the former names of the members of the hosts that a source has."""
+        """Return the former names of the roles and users who may log in to a source's hosts."""
         found = {}
         for entry in self._entries_with_former_names:
             is_of_source = (entry.namespace, entry.source) == (source.home, source.owner.entry)
             if not is_of_source or source.namespace not in entry.owners:
                 continue
-            # Behind a Gateway, `entry.source` is the Gateway, which all its routes share.
+            # Behind a Gateway, `entry.source` is the Gateway, which all its routes share. So only
+            # the route's hash shows whether this route has asked for the host.
             if entry.tenants and hash_source(source.about) not in entry.source_hashes:
                 continue
             for former in entry.former_names:
@@ -144,7 +154,8 @@ class Inventory:
     def find_access_to_clear(self, host: str) -> Access:
         """Return the parts of a host's access that an unconfirmed write was to remove.
 
-        Each such part has an empty value, and all other parts are None.
+        Each such part has an empty value, and all other parts are None. A write to Pangolin is
+        unconfirmed until a run has seen it complete.
         """
         return self._memory.find_access_to_clear(host)
 
@@ -228,9 +239,9 @@ class Inventory:
     def list_adoptable_objects(self, host: str, claimants: Iterable[Ingress]) -> list[LiveResource]:
         """Return the objects for a host that may be taken over by the sources that claim the host.
 
-        An object of the earlier stack, the one in `pic:adoptFrom`, need only be in a claimant's
-        namespace. The labels of the predecessor, the Go controller, prove less. So its object must
-        name a claimant as its owner, and adoption must be on.
+        An object of the earlier stack, the one in `pic:adoptFrom`, need only be in the namespace of
+        one of these sources, the `claimants`. The labels of the predecessor, the Go controller,
+        prove less. So its object must name a claimant as its owner, and adoption must be on.
         """
         if host not in self._earlier and host not in self._predecessors:
             return []
@@ -293,7 +304,7 @@ def make_live_form(live: LiveResource) -> Resource:
     """Return the resource that declares a live object exactly as it is.
 
     Pulumi deletes whatever a program leaves out, so a host that must not change is declared in this
-    form. `kept` marks the resource as such, and `adopts` says that its object exists already.
+    form. `kept` says that the resource is such a copy, and `adopts` that its object exists already.
     """
     return Resource(
         host=live.host,
@@ -333,6 +344,7 @@ def make_left_behind_notices(inventory: Inventory, plan: Sequence[Resource]) -> 
             host=live.host or None,
         )
         for live in inventory.earlier
-        # An `offered` resource is not that stack's: `pic:takeOver` names its host.
+        # `inventory.earlier` also has the resources whose host `pic:takeOver` names (`offered`).
+        # Those do not belong to the stack in `pic:adoptFrom`, so the message would be wrong.
         if live.key not in planned and not live.offered
     ]

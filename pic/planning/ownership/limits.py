@@ -1,6 +1,8 @@
-"""Derives the guard's limits from the settings, with defaults that depend on `pic:tenants`.
+"""Derives from the settings how many risky changes a run may make without an approval.
 
-The defaults are laxer if `pic:tenants` says that one team owns all namespaces.
+The guard (`pic.planning.guard`) applies these limits, so that a mistake such as a wrong ingress
+class cannot remove all hosts at once. The defaults are laxer if `pic:tenants` says that one team
+owns all namespaces.
 """
 
 import math
@@ -26,7 +28,7 @@ class Limits:
 
     @property
     def move_after(self) -> timedelta:
-        """How long a host that is gone stays reserved for its namespace."""
+        """How long the name of a removed host stays reserved for the namespace that had it."""
         if self.settings.move_after is not None:
             return self.settings.move_after
         return timedelta() if self._has_one_tenant else _RESERVED
@@ -35,7 +37,7 @@ class Limits:
     def max_moves(self) -> float:
         """How many hosts may move to another namespace in one run without an approval.
 
-        By default, that is any number with a single tenant, and none with several.
+        By default, that is any number if one team owns all namespaces, and otherwise none.
         """
         if self.settings.max_moves is not None:
             return self.settings.max_moves
@@ -52,7 +54,7 @@ class Limits:
         )
 
     def compute_max_weakened(self, count: int) -> int:
-        """Return how many of `count` protected hosts may have their access widened in one run.
+        """Return how many of `count` protected hosts may come to admit more people in one run.
 
         `pic:maxWeakened` sets that. The default is the same as for removals if one team owns all
         namespaces, and otherwise 0.
@@ -66,14 +68,15 @@ class Limits:
         return max(self.settings.max_retargeted, _compute_share(_RETARGETED_RATIO, count))
 
     def is_ephemeral(self, namespace: str) -> bool:
-        """Say whether a namespace is a preview environment, in which no removal counts."""
+        """Say whether a namespace is a preview environment, whose removals no limit counts."""
         return any(fnmatchcase(namespace, pattern) for pattern in self.settings.ephemeral)
 
     def is_of_preview(self, entry: AnyEntry) -> bool:
         """Say whether only preview environments own a host or a record.
 
-        Those are the namespaces that match `pic:ephemeral`. A host behind a Gateway is owned by the
-        namespaces in `tenants`, and anything else by the namespace of its entry in the register.
+        Those are the namespaces that match `pic:ephemeral`. `entry` is what pic's register
+        remembers of the host or DNS record. A host behind a Gateway is owned by the namespaces in
+        `entry.tenants`, and anything else by `entry.namespace`.
         """
         tenants = entry.tenants if isinstance(entry, HostEntry) else ()
         return all(map(self.is_ephemeral, tenants or (entry.namespace,)))

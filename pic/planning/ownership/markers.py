@@ -1,9 +1,13 @@
 """Decides which DNS records and resources a stack's marker proves to be its own.
 
-pic marks its records in Pi-hole and its resources in Pangolin with the id of the stack. Two stacks
-can have one id, as after a copied stack file. The marker then proves only that one of them made a
-record, and the registers and Pulumi's state say which one. Each bucket of a register notes the id
-of its stack and the URL of its Pi-hole.
+A marker shows which stack made something. It is a comment on a record's line in Pi-hole, or the
+identifier of a resource in Pangolin, and has the id of the stack. Two stacks can have one id, as
+after a copied stack file. If both trusted the marker, each would delete the other's records.
+
+So pic also asks Pulumi's state and the registers. A stack's register has an entry for each of its
+hosts and records, in ConfigMaps called buckets. Each bucket notes the id of its stack and the URL
+of its Pi-hole. A record is live if Pi-hole has it, and an entry is `gone` once its record is
+removed.
 """
 
 import re
@@ -21,9 +25,9 @@ from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 
-# pic writes the register before the records. So a record without an entry has outlived register and
-# state, or belongs to a stack with the same id and a register elsewhere. Its removal is held.
-# The text is the `doubt` of such a record.
+# The `doubt` of a record that has this stack's marker, but no entry. pic writes the register before
+# the records. So either register and state were lost, or the record belongs to a stack with the
+# same id and a register elsewhere. Its removal waits for an approval.
 UNPROVEN = "the register of this stack does not have"
 # How many characters of a stack's id and of its name a marker holds.
 _ID_LENGTH = 8
@@ -53,9 +57,9 @@ def list_records_with_doubts(
     own_record_ids = {
         entry.record for entry in (*entries.values(), *adopted.values()) if not entry.gone
     }
-    # pic marks an entry as gone before it deletes the record, and the deletion may fail. The state
-    # shows which records remain. Without it, a gone entry counts unless another stack has the
-    # record.
+    # pic sets `gone` in an entry before it deletes the record, and the deletion may fail. The state
+    # shows which records remain. Without the state, a gone entry still proves that the record is
+    # ours, unless another stack has the record.
     if state:
         own_record_ids |= {entry.record for entry in state.records}
     else:
@@ -142,12 +146,14 @@ def format_name_list(names: Iterable[str]) -> str:
 def find_stack_with_same_marker(
     snapshot: Snapshot, ownership: Ownership, settings: Settings
 ) -> str:
-    """Return another stack that marks its resources in Pangolin as this one does; else empty.
+    """Return another stack whose resources in Pangolin get this stack's marker; else empty.
 
-    A marker has the stack's id and a simplified name, so `a.b` and `a_b` can have the same one.
+    A marker has the stack's id and a simplified name, so the stacks `a.b` and `a_b` get the same
+    marker if they have the same id.
     """
     own = _format_name_for_marker(ownership.stack.removeprefix(f"{PROJECT}."))
-    # An operator's objects are in namespaces, and have labels in place of this marker.
+    # If pic deploys through an operator (`namespaced`), its objects have labels in place of this
+    # marker, so no other stack can collide with it.
     registers = None if snapshot.schema.namespaced else snapshot.registers
     others = _list_other_registers(registers or {}, ownership.stack, ownership.earlier)
     for name, register in others:

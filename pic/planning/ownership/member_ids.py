@@ -1,13 +1,18 @@
 """Keeps the names of the register's roles and users in step with their ids. No I/O.
 
-Planning compares names. So a run first gives each deployed member the name that its id has in the
-organisation now. A user's id is random, and always means that user. But each database numbers its
-roles from 1, so after a reinstall or a restore an id may mean another role. It proves a rename only
-while the host's own resource has that role, and its roles do not have exactly the stored names.
-Otherwise the stored name decides.
+The register has an entry for each host, with the names and ids of its members: the roles and users
+who may log in. Planning compares names. If someone renames the role Devs to Developers in Pangolin,
+the host would seem to have lost one role and gained another. So a run first gives each deployed
+member the name that its id has in the organisation at present.
 
-Anyone may have edited the live list of a host, so that list adds nobody. It chooses an account only
-where an earlier release has stored no id for an address that several accounts have.
+A user's id is random, and always means that user. But each database numbers its roles from 1, so
+after a reinstall or a restore an id may mean another role. A role's id therefore proves a rename
+only if the host's own resource in Pangolin has that id, and the names of the resource's roles are
+not exactly the stored names. Otherwise the stored name decides.
+
+Anyone may have edited a host's list of users in Pangolin, so pic takes no new member from that
+list. The list decides only one case: an earlier release has stored an email address without an id,
+and several accounts have that address.
 """
 
 from collections import Counter, defaultdict
@@ -60,7 +65,8 @@ class MemberIndex:
     def with_ids(self, entry: HostEntry, old: HostEntry | None) -> HostEntry:
         """Return an entry with the ids and the former names of its members.
 
-        `old` has the ids that a name does not tell.
+        `old` is the host's previous entry. It supplies the id for a name that no member has at
+        present, or that several have.
         """
         for part in MEMBERS:
             if names := getattr(entry.access, part):
@@ -73,7 +79,7 @@ class MemberIndex:
         return replace(entry, former_names=select_deployed(entry.former_names, entry.access))
 
     def _follow_list(self, entry: HostEntry, part: Part) -> HostEntry:
-        """Return an entry with the present names in one list, and with notes of the former ones."""
+        """Return an entry whose roles or users have their present names, noting the old names."""
         ids: dict[str, str] = {}
         former_names = {
             (former.part, former.old, former.new): former
@@ -90,7 +96,8 @@ class MemberIndex:
                 unproven.append(name)
                 ids[name] = stored_id
                 continue
-            # A member who has gone keeps the name, so an account that is made again takes over.
+            # A member who was deleted from the organisation keeps the stored name. So if someone
+            # creates an account with that name again, the new account gets the access.
             present = self._names[part].get(member_id, name)
             ids[present] = member_id
             if present != name and not self._fits_only(name, part, present):
@@ -107,9 +114,10 @@ class MemberIndex:
     def _identify_member(
         self, entry: HostEntry, part: Part, name: str, stored_id: str
     ) -> str | None:
-        """Return the present id of a member whom a host's entry has; empty if nothing tells it.
+        """Return the present id of a role or user in a host's entry; empty if it is unknown.
 
-        The result is None if that depends on a resource whose roles pic has not read.
+        The result is None if the answer depends on the roles of the host's resource, and pic has
+        not read those.
         """
         id_of_name = self._ids[part].get(name, "")
         if part is Part.USERS or self._names[part].get(stored_id) == name:
@@ -130,7 +138,7 @@ class MemberIndex:
         return {role.name for role in self._members.roles if role.id in ids and not role.admin}
 
     def _list_deployed_ids(self, entry: HostEntry, part: Part) -> Iterator[tuple[str, str]]:
-        """Yield each stored name with its id, which is empty if nothing tells it."""
+        """Yield the name and the id of each role or user in an entry; an unknown id is empty."""
         for name, stored_id in entry.index_member_ids(part).items():
             fitting = self._members.find_user_ids(name) if part is Part.USERS else ()
             live_ids: list[str] = []
@@ -151,7 +159,7 @@ class MemberIndex:
         return name == present or self._members.list_namesakes(name, part) == [present]
 
     def _update_former_names(self, entry: HostEntry, part: Part) -> Iterator[FormerName]:
-        """Yield an entry's former names, unless the member has gone or has that name again."""
+        """Yield an entry's former names, unless the member is deleted or has that name again."""
         for former in entry.former_names:
             if former.part is not part:
                 yield former

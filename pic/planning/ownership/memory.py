@@ -1,10 +1,18 @@
-"""Defines `Memory`: the register, completed from Pulumi's state where a run has read that.
+"""Defines `Memory`: what pic remembers of each host and DNS record, and which objects it owns.
 
-The people of a namespace can write its live objects. So as soon as there is a register, an object
-is this stack's ("ours") only if the register or the state has it. Before the first register, the
-labels of an object decide (docs/safety.md).
+The memory is the register, completed from Pulumi's state if the run has read the state. The
+register is a set of ConfigMaps, called buckets, with an entry for each host and record. After a
+removal the entry is `gone`, and reserves the name for its namespace until it expires
+(`pic:moveAfter`).
 
-pic writes the register before the hosts, so an entry is a fact only once its write is confirmed.
+A live object is one that exists in the cluster or in Pangolin. Whoever may write in a namespace can
+create objects there, and give them pic's labels. So as soon as there is a register, labels alone do
+not make an object this stack's ("ours"): see `Memory.classify_owner`. Before the first register,
+the labels decide (docs/safety.md).
+
+pic writes the register before the hosts. So an entry shows only an intention until its write is
+confirmed, which means that a run has seen the write complete. A further ConfigMap, the record of
+writes, names the hosts whose last write is unconfirmed.
 """
 
 from collections.abc import Iterable, Mapping
@@ -52,7 +60,9 @@ NO_REGISTER = Register()
 class FollowUp:
     """The changes that the guard would hold if a user approved the move of a host.
 
-    When a namespace asks for the host of another, pic's notice offers a digest for that move.
+    The guard (`pic.planning.guard`) holds a risky change until a user approves its digest, a code
+    that pic prints. When a namespace asks for the host of another, pic prints a digest for that
+    move. The move may bring further risky changes, such as a dropped login.
 
     Attributes:
         changes: The changes that would be held.
@@ -70,7 +80,8 @@ class Memory:
     Attributes:
         register: The register, completed from the state and from the stack in `pic:adoptFrom`.
         stored: The register as it is in the cluster.
-        strict: Whether only remembered objects are ours. That is so once a register has begun.
+        strict: Whether labels alone no longer prove that an object is ours. That is so once the
+            stack has had a register.
         hosts: The host of each object that pic remembers, by the object's namespace and name.
         earlier_keys: Namespace and name of each object of the stack in `pic:adoptFrom`; None if
             that stack has no register.
@@ -80,7 +91,8 @@ class Memory:
             API.
         writes: Which writes to Pangolin have begun, and are not known to be complete.
         carried: The state's copies of the buckets that the register lacks, or has in an older form.
-        follow_ups: The changes that would be held after each offered move, by the move's digest.
+        follow_ups: The changes that would be held after each move that a user could approve, by the
+            move's digest.
         new_names: The new name of each host whose rename in the dashboard pic follows.
     """
 
@@ -102,8 +114,12 @@ class Memory:
     def follow_renames(self, new_names: Mapping[str, str]) -> "Memory":
         """Return a memory in which each new name has the history of its old name.
 
-        The old entry is gone, and counts as no removal. It stays the source of that history until
-        the resource has its new marker, because a killed run may have written either entry alone.
+        Say that someone renames wiki.example.com to docs.example.com in Pangolin's dashboard. The
+        new name gets an entry with the owners and the access of the old name. The old entry becomes
+        gone, but does not count towards the limit on removals.
+
+        Each run copies the old entry again until the resource's marker, its identifier in Pangolin,
+        names the new host. A killed run may have written just one of the two entries.
         """
         if not new_names:
             return self
@@ -130,20 +146,21 @@ class Memory:
         """Say whether a host's last write is known to be complete, so that its entry is a fact."""
         # `is_all` says that too many writes were unconfirmed to name their hosts.
         is_in_write_record = self.writes.is_all or host in self.writes.unconfirmed
-        # If pic could not store the record of writes, the entry itself has the mark.
+        # If pic could not store the record of writes, the entry's `spec_hash` says that the write
+        # is unconfirmed.
         return not is_in_write_record and self._find_access_to_clear_in_entry(host) is None
 
     def is_inferred(self, name: str) -> bool:
-        """Say whether only its marker in the target shows that a host or record is ours.
+        """Say whether pic knows that a host or record is ours only from its marker.
 
-        That happens after the loss of register and state. A stack without a register always goes by
-        the marker, so there the result is False.
+        The marker is the label, identifier or comment that names the stack on the object or record
+        itself. Nothing else is left after the loss of register and state. A stack without a
+        register always goes by the marker, so there the result is False.
         """
         if self.stored.status is RegisterStatus.UNSET:
             return False
         if host_entry := self.register.hosts.get(name):
-            # `INFERRED` says that an earlier run guessed the owner
-            # from the marker.
+            # `INFERRED` says that an earlier run guessed the owner from the marker.
             return FlagMark.INFERRED in host_entry.marks or not host_entry.namespace
         record_entry = self.register.records.get(name)
         return record_entry is None or FlagMark.INFERRED in record_entry.marks
@@ -151,8 +168,10 @@ class Memory:
     def is_awaited(self, name: str) -> bool:
         """Say whether the source of a host or record may still arrive, as in a rebuilt cluster.
 
-        That is so unless an entry that was stored in this cluster knows it. Either pic knows it
-        only by its marker, or `assemble_memory` has put `AWAITED` among its entry's marks.
+        The source is the Ingress, HTTPRoute or Service that asks for the name. While a cluster is
+        being restored, a missing source need not have been deleted. pic awaits the source unless an
+        entry that was stored in this cluster knows it. So either pic knows the name only by its
+        marker, or `assemble_memory` has put the flag `AWAITED` into the entry's `marks`.
         """
         entry = self.register.hosts.get(name) or self.register.records.get(name)
         return self.is_inferred(name) or (entry is not None and FlagMark.AWAITED in entry.marks)
@@ -195,21 +214,23 @@ class Memory:
     def find_entry(self, host: str) -> HostEntry | None:
         """Return the entry of a host that exists or is still reserved; else None.
 
-        That is the entry of another stack, if that stack had the host last.
+        If another stack had the host last, the result is the entry of that stack.
         """
         own = self.register.hosts.get(host)
         if own and not own.gone:
             return own
         if other := self.find_inherited_entry(host):
-            # The tunnel, the hash and the move describe what the other stack has deployed.
+            # These fields describe the other stack's deployment, and do not apply to this stack.
             return replace(other.entry, tunnel="", spec_hash="", moved_from="")
         return own if own and self.is_unexpired(own) else None
 
     def find_last_entry(self, host: str) -> HostEntry | None:
         """Return a host's entry, even an expired one if the host was protected; else None.
 
-        With it, the guard notices a host that comes back without its protection. Of several expired
-        entries, in any stack, the latest counts. An entry that lost a conflict never does.
+        Say that wiki.example.com had a login, is deleted, and comes back a week later without one.
+        The expired entry lets the guard notice the lost login. Of several expired entries, in any
+        stack, the latest counts. An entry never counts if its stack lost a conflict, which means
+        that it removed the host because another stack had it first.
         """
         if entry := self.find_entry(host):
             return entry
@@ -232,10 +253,13 @@ class Memory:
         return (
             isinstance(entry, HostEntry)
             and not has_expired(entry.gone, self.now, _PROTECTION_REMEMBERED_FOR)
-            # A second name waits for the login of a host that may still be live.
+            # Even the entry of a preview environment counts if its host is held because it would
+            # bypass the login of another host (`second_name_of`). That other host may still be
+            # online.
             and (bool(entry.second_name_of) or not self.limits.is_of_preview(entry))
-            # The host was protected if making it public (`OPEN`) would be a widening, or if its
-            # proxy had a filter that the guard would miss.
+            # The host was protected if it required a login, if making it public (`OPEN`) would let
+            # in someone new, or if its ingress controller or Gateway (`proxy`) had a check, such as
+            # a login, whose loss the guard has to notice.
             and bool(
                 entry.requires_login
                 or find_widenings(entry.policy, OPEN)
@@ -301,8 +325,10 @@ class Memory:
         own = self.register.hosts.get(host)
         if not own or not self.is_unexpired(own):
             return found
-        # After `pic:adoptFrom`, the old stack still has copies of the entries. A copy is dropped
-        # only if this stack would see the old stack's resource, in case that exists.
+        # After `pic:adoptFrom`, the old stack still has copies of the entries. If this stack then
+        # removes a host, the copy wrongly says that the old stack has it. But the old stack may
+        # really have a resource for the host, so the copy is ignored only if this stack would see
+        # that resource.
         would_see = self.other_stacks.can_see_resource
         return [
             other for other in found if not (would_see(other) and _is_stale_copy(own, other.entry))
@@ -312,8 +338,9 @@ class Memory:
         """Return a copy of this memory, prepared as the start of the next register.
 
         Args:
-            kept: The hosts of the plan. If another stack had such a host last, its entry is copied.
-                The digest of a held change depends on that entry's time and serial.
+            kept: The hosts of the plan. If another stack had such a host last, that stack's entry
+                is copied. The digest of a held change depends on the entry's time and serial, and
+                would otherwise differ in the next run.
             lost: The hosts that are removed because another stack had them first.
         """
         if self.other_stacks is None:
@@ -323,7 +350,8 @@ class Memory:
             if self.find_inherited_entry(host) and (entry := self.find_entry(host)):
                 hosts[host] = entry
         for host in lost:
-            # A move from its own namespace is how the register notes a lost conflict.
+            # The register has no field for a lost conflict. It notes one as a move from the host's
+            # own namespace, which cannot occur otherwise (`has_lost_conflict`).
             hosts[host] = replace(hosts[host], moved_from=hosts[host].namespace)
         return replace(self, register=replace(self.register, hosts=hosts))
 
@@ -375,7 +403,8 @@ class Memory:
         last = self._find_last_other_owner(
             self.register.records.get(record), self.list_other_stack_records(record)
         )
-        # While the other stack has the record, pic:piholeTakeOver decides, and not the guard.
+        # While the other stack still has the record, `pic:piholeTakeOver` decides whether this
+        # stack may take it. The guard judges only a record that the other stack has removed.
         return last if last and last.entry.gone else None
 
     def find_last_record_entry(self, record: str) -> RecordEntry | None:
@@ -389,8 +418,9 @@ class Memory:
     def with_registered_host(self, live: LiveResource) -> LiveResource:
         """Return a live object with its host reset to the one that pic made it for.
 
-        A tenant can edit the host of an object in its namespace. If pic believed the edit, the
-        tenant would seem to own another namespace's host.
+        Whoever may write in the namespace `blog` can change the host of an object there to
+        shop.example.com. If pic believed the edit, `blog` would seem to own another namespace's
+        host.
         """
         made_for = self.hosts.get(live.key, live.host)
         return live if made_for == live.host else replace(live, host=made_for)
@@ -398,19 +428,21 @@ class Memory:
     def classify_owner(self, live: LiveResource) -> OwnerKind:
         """Return who owns a live object, by its labels and by the register.
 
-        Tenants can write labels, so the register has to confirm them. An object with unconfirmed
-        labels gets the kind `STRANGER`. `EARLIER` means the stack in `pic:adoptFrom`, and
-        `STRIPPED` means that pic wrote the object and someone removed its labels.
+        Whoever may write in a namespace can set labels, so the register has to back them up. An
+        object whose labels it does not back up gets the kind `STRANGER`. `EARLIER` means the stack
+        in `pic:adoptFrom`, and `STRIPPED` means that pic wrote the object and someone removed its
+        labels.
         """
         kind = self.ownership.classify_by_labels(live)
-        # An observed resource was read from Pangolin. No tenant writes there, so its marker is
-        # proof enough.
+        # An observed resource was read from Pangolin. Only administrators can write there, so its
+        # marker is proof enough.
         if live.is_observed:
             return kind
         if kind is OwnerKind.EARLIER and self.earlier_keys is not None:
             return kind if live.key in self.earlier_keys else OwnerKind.STRANGER
         if kind is OwnerKind.STRIPPED:
-            # The name of the field manager is the same in every stack, and anyone may use it.
+            # Only the name of a field manager says that pic wrote this object. That name is the
+            # same in every stack, and anyone may use it, so pic must also remember the object.
             return (
                 kind
                 if live.key in self.hosts
@@ -433,7 +465,7 @@ def _make_renamed_entry(old: HostEntry, host: str) -> HostEntry:
     """Return the entry of a renamed resource, with the owners and the access of its old name.
 
     The fields are listed one by one, because a new name must inherit nothing that approves a later
-    change. Its time begins with its first deployment.
+    change. `since` stays empty, so the entry's time begins with its first deployment.
     """
     return HostEntry(
         host=host,

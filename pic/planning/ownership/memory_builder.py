@@ -1,4 +1,13 @@
-"""Builds a run's `Memory`: completes the register from Pulumi's state and from the live hosts."""
+"""Builds a run's `Memory`: completes the register from Pulumi's state and from the live hosts.
+
+The register is a set of ConfigMaps, called buckets, with an entry for each host and DNS record. An
+entry has the owner and the protection that pic has deployed. Someone may delete the register, or
+restore it from an old backup. pic would then forget that wiki.example.com had a login, and could
+make it public without an approval. So this module fills the gaps from Pulumi's state.
+
+An entry can also be wrong, for example after a failed write. The live hosts, as pic has just read
+them from Pangolin, correct such an entry.
+"""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
@@ -51,8 +60,9 @@ def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings
     members = MemberIndex(snapshot.published, own_lives)
     if adopted:
         adopted = members.follow_renames(_with_awaited_entries(adopted, snapshot))
-    # The state fills the gaps of the register. The live hosts show which entries wrongly say
-    # "private". Both have the present names of roles and users.
+    # The state fills the gaps of the register, after roles and users have got their present names
+    # in both. Then the live hosts correct the entries that wrongly say "private", or that have a
+    # login which someone has switched off.
     with_state = _with_state(
         members.follow_renames(register), members.follow_renames(carried), snapshot, ownership
     )
@@ -81,7 +91,7 @@ def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings
         earlier_keys=frozenset(entry.key for entry in adopted.hosts.values()) if adopted else None,
         now=format_time(parse_time(snapshot.now)) if snapshot.now else "",
         other_stacks=find_other_stacks(snapshot, (ownership.stack, ownership.earlier), settings),
-        # Pangolin's list lacks details, so entries keep a hash of what was deployed.
+        # Pangolin's list of resources lacks details, so entries keep a hash of what was deployed.
         keeps_hashes=snapshot.schema.partial_list,
         # These are the state's copies of the buckets that the register lacks or has in older form.
         carried=carried,
@@ -111,8 +121,9 @@ def _find_stored_register(
 def _with_awaited_entries(register: Register, snapshot: Snapshot) -> Register:
     """Return a register in which each entry that was stored in another cluster is `AWAITED`.
 
-    It may come from a backup of the namespace, or from the state. A source that is absent in this
-    cluster was then not deleted, and may still arrive.
+    Such an entry comes from a backup of the namespace, or from the state. If its source, the
+    Ingress, HTTPRoute or Service that asks for the name, is absent in this cluster, nobody has
+    deleted that source. It may still arrive, which is what the flag `AWAITED` says.
     """
     restored_buckets = {
         digit
@@ -141,7 +152,8 @@ def _with_awaited_entries(register: Register, snapshot: Snapshot) -> Register:
 def _with_awaited_flag(entry: Entry) -> Entry:
     """Return an entry with the flag `AWAITED`, which says that its source may still arrive.
 
-    An entry with `INFERRED`, which pic knows only by its marker, counts as awaited already.
+    An entry with `INFERRED` counts as awaited already. pic knows its host or record only by the
+    marker, the stack's id on the resource in Pangolin or on the line in Pi-hole.
     """
     if FlagMark.INFERRED in entry.marks:
         return entry
@@ -180,7 +192,7 @@ def _with_state(
     hosts = {**register.hosts, **carried.hosts}
     buckets = {**register.buckets, **carried.buckets}
     # The state may have a host or record without an entry, as after a refresh. Nothing then says in
-    # which cluster its source was, so it is marked as awaited. That is not done for a stack that
+    # which cluster its source was, so it gets the flag `AWAITED`. That is not done for a stack that
     # has never had a register, or cannot read it, since such a stack has only the state to go by.
     # With the Integration API (`partial_list`), every stack has had a register.
     had_register = bool(state.serials) or snapshot.schema.partial_list
@@ -194,8 +206,9 @@ def _with_state(
         if registered is None:
             registered = _with_awaited_flag(deployed) if has_register else deployed
         if registered.is_blocked_by_guard:
-            # pic has blocked this host only for now. The state has that block and any edit from
-            # the dashboard, and neither belongs in the entry.
+            # pic has blocked this host only until a change is approved or its protection can be
+            # written. The state has that block and any edit from the dashboard, and neither belongs
+            # in the entry.
             continue
         # The entry may be older than the last deployment: its bucket is stale, or pic may not read
         # the register. A run without that permission updates no entries.
@@ -226,9 +239,9 @@ def _with_public_hosts_corrected(
 ) -> Register:
     """Return a register with the live access for each host that failed to become private.
 
-    pic writes the register before the host. So after a failure, an entry says "private" while the
-    host is still on the internet. Nothing is corrected if Pangolin's private resources were not
-    read.
+    A private host is one that only Pangolin's VPN clients reach. pic writes the register before the
+    host. So after a failure, an entry says "private" while the host is still on the internet.
+    Nothing is corrected if Pangolin's private resources were not read.
     """
     to_correct = {host for host, entry in register.hosts.items() if entry.access.private}
     if not to_correct or snapshot.published is None or snapshot.published.private_unread:
@@ -250,14 +263,17 @@ def _with_public_hosts_corrected(
 
 
 def _drop_undone_logins(register: Register, snapshot: Snapshot, ownership: Ownership) -> Register:
-    """Return a register without each SSO that came from the dashboard, and is off there again.
+    """Return a register without each SSO login that the dashboard has set and then removed.
 
-    A hold copies such a login into the entry, from which pic would otherwise restore it.
+    While a change of a host waits for an approval, pic copies an SSO login from Pangolin's
+    dashboard into the entry. If someone then switches that login off, pic would restore it from the
+    entry, although no Ingress asks for it.
     """
     corrected = {}
     for live in snapshot.live:
         entry = register.hosts.get(live.host)
-        # Under a shared policy, the entry does not tell who has asked for the login.
+        # If the host uses a policy that several resources share in Pangolin, the entry does not
+        # tell who has asked for the login.
         if entry is None or not entry.unmanaged.sso or entry.unmanaged.shared:
             continue
         is_off = not (live.spec.http.sso or live.policy.shared or live.read_failure or live.is_bare)
@@ -270,8 +286,9 @@ def _drop_undone_logins(register: Register, snapshot: Snapshot, ownership: Owner
 def _with_later_restrictions(stale: HostEntry, deployed: HostEntry) -> HostEntry:
     """Return a stale entry, updated with each restriction that was deployed after it.
 
-    `stale` is from an outdated register, and `deployed` is from Pulumi's state. A widening in
-    `deployed` that needs an approval is not copied.
+    `stale` is from an outdated register, and `deployed` is from Pulumi's state. A new login in
+    `deployed` is copied, for example. A widening, which is a change that may let in someone new, is
+    not copied if it needs an approval.
     """
     policy = deployed.declared
     # Undo the widenings if any of them needs an approval.

@@ -1,8 +1,13 @@
 """Tracks the move of a resource in Pangolin to another namespace, until it is finished.
 
-The register gives the host to its new namespace before the first request. Pangolin knows no
-namespaces, so after a failure only this record tells that backend or password are still the old
-ones. An object of an operator needs no record, since its move replaces it whole.
+Say that wiki.example.com moves from the namespace `blog` to `shop`. pic first names `shop` as the
+owner in the host's entry in the register, its record of who owns which host. Then it changes the
+live resource, the one that Pangolin has, which takes several requests. If one fails, the host may
+still lead to the backend of `blog`, or accept the password of `blog`. Pangolin knows no namespaces,
+so nothing there shows that these are leftovers. The entry therefore notes the move in `last_move`.
+
+If pic deploys through an operator, no such note is needed: a move replaces the whole
+PangolinResource.
 """
 
 from collections.abc import Sequence
@@ -18,8 +23,12 @@ from pic.planning.ownership.memory import Memory
 def changes_owners(entry: HostEntry, resource: Resource) -> bool:
     """Say whether a planned resource would take a host away from all its present owners.
 
-    A host behind a Gateway is owned by its tenants, and any other host by its namespace. If the
-    entry names no owners, the result is whether the object's namespace changes.
+    A host behind a Gateway is owned by the namespaces in `tenants`, while its object is in the
+    Gateway's namespace. Any other host is owned by the namespace of its object. If the entry names
+    no owners, the result is whether the object's namespace changes.
+
+    A `kept` resource only declares the host as it exists, because its Ingress is broken or its
+    change waits for an approval. It changes no owner as long as it stays in the entry's namespace.
     """
     if resource.kept and resource.namespace == entry.namespace:
         return False
@@ -44,7 +53,7 @@ def find_move_to_record(
     Args:
         resource: The planned host.
         lives: This stack's live resources for the host.
-        memory: Has the host's entry.
+        memory: Has the register, and knows whether the last write to Pangolin is complete.
 
     Returns:
         None if the host does not move, or is an object of an operator.
@@ -53,7 +62,8 @@ def find_move_to_record(
         return None
     live = lives[0]
     entry = memory.register.hosts.get(resource.host)
-    # pic knows this host only by its identifier in Pangolin, so the owner in its entry is a guess.
+    # After the loss of the register and of Pulumi's state, pic knows a host only by its identifier
+    # in Pangolin. The owner in the entry is then a guess, and another owner proves no move.
     if memory.is_inferred(resource.host):
         entry = None
     old_backends = tuple(
@@ -67,7 +77,8 @@ def find_move_to_record(
         return None
     if resource.kept:
         return entry.last_move
-    # The new namespace may have asked for one of the old backends since.
+    # The new namespace may have asked for one of the old backends since the move began. That
+    # backend is no leftover, and must not make the move look unfinished for ever.
     remaining = set(entry.last_move.backends) - _collect_backend_addresses(resource.spec)
     return replace(entry.last_move, backends=tuple(sorted(remaining)))
 
@@ -75,8 +86,8 @@ def find_move_to_record(
 def is_unfinished(entry: HostEntry, live: LiveResource | None, *, is_confirmed: bool) -> bool:
     """Say whether a host may still have a backend or a password of its former namespace.
 
-    That is so if its entry notes a move, and either the last write is not known to be complete or
-    an old backend is still live.
+    That is so if its entry notes a move, and either the last write to Pangolin is not known to be
+    complete (`is_confirmed`), or the resource still has an old backend.
     """
     if entry.last_move is None or live is None:
         return False

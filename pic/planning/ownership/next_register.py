@@ -1,10 +1,21 @@
 """Builds the register that a run writes: an entry for each host and DNS record of the plan.
 
-An entry that stays the same keeps its serial, so that a run that changes nothing writes nothing. A
-host that is gone keeps its entry for a while: it stays reserved for its namespace, and the guard
-counts its removal (`pic.planning.guard.removals`).
+The register is pic's record of who owns each name and how the host is protected. It is stored in up
+to 16 ConfigMaps, called buckets. Each entry and each bucket has a version number, its serial. An
+entry that stays the same keeps its serial, so that a run that changes nothing writes nothing.
 
-The digest of a held change covers its entry's time (`since`) and `serial`.
+A host that is gone keeps its entry for a while. The name stays reserved for its namespace, and the
+guard, which judges risky changes, counts the removal (`pic.planning.guard.removals`).
+
+The guard holds a risky change until a user approves its digest, a code that pic prints. The digest
+covers the entry's time (`since`) and `serial`. So both must stay while the change is held, or the
+printed digest would be void, and the serial must rise after an approval, or the digest would work
+twice.
+
+A host is kept if its change is held, or if its source (an Ingress, an HTTPRoute or a Service) is
+broken. The plan then declares the host as it is live, which means as it exists in the cluster or in
+Pangolin. That declaration lacks some facts and may include edits by others, so the entry of a kept
+host also draws on its old entry.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -41,7 +52,8 @@ from pic.planning.ownership.other_stacks import Entry
 from pic.settings.parse import Settings
 
 _UNREAD_STATUSES = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
-# pic only observes these fields. Their change does not raise the serial, so digests stay valid.
+# A change of these fields does not raise an entry's serial, so it voids no digest. They are what
+# pic has observed, or notes for later runs.
 _UNVERSIONED = (
     "role_ids",
     "user_ids",
@@ -86,7 +98,7 @@ class WithheldFor(Enum):
     UNWRITABLE_PROTECTION = auto()
     HELD_PROTECTION = auto()  # The protection that its sources ask for is part of a held change.
     MISSING_LOGIN = auto()  # The end of `require-login` is held, and the host has no login.
-    UNSEEN_LOGIN = auto()  # The same, but there may be one that pic cannot see.
+    UNSEEN_LOGIN = auto()  # As `MISSING_LOGIN`, but the host may have a login that pic cannot see.
     OTHER_CAUSE = auto()  # No approval would end the block.
 
 
@@ -94,8 +106,9 @@ class WithheldFor(Enum):
 class Withheld:
     """A host that pic keeps blocked or unpublished while a change of it is held.
 
-    pic does so if it cannot write the approved protection. The entry must not expire, or time alone
-    would let the change through.
+    pic does so if it cannot write the approved protection. For example, the host had a password
+    from Pangolin's dashboard, and its resource was deleted. The host's entry must not expire
+    meanwhile, or pic would forget the password, and time alone would let the change through.
 
     Attributes:
         resource: Says which namespace and source the host belongs to.
@@ -116,25 +129,31 @@ class RegisterBuilder:
         held: The hosts and records for which this run prints a digest.
         approved: The hosts and records for which this run uses up a digest.
         keeps_hosts: Whether the hosts' entries stay as they are, since Pangolin did not answer.
-        keeps_records: The same for the records and Pi-hole.
-        keeps_protection: Whether to remember logins and blocks, since the CRD cannot keep them.
+        keeps_records: Whether the records' entries stay as they are, since Pi-hole did not answer.
+        keeps_protection: Whether entries keep their old login and block, since the installed CRD of
+            the operator has no fields for them.
         pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
-        moved_from: The namespace that each moved host has left, while that one still asks for it.
+        moved_from: The namespace that each moved host has left, while that namespace still asks for
+            the host.
         gateways: The Gateways that each host is published through, by namespace and host.
         approved_owners: The namespaces that this run has approved as owners, by host.
-        withheld: The hosts whose entry has another access than their declaration.
+        withheld: The hosts that pic blocks or leaves unpublished for the time being. Their entries
+            have the approved access, and not the declared one.
         removed_access: The access of each live host that the run removes.
         members: The roles and users of the organisation, for their ids.
         untouched: The hosts and records whose entry stays as it is.
         foreign_records: The requested hosts whose DNS record belongs to someone else.
-        marks: The marks of each entry, by its name.
+        marks: The notes that each entry carries to later runs, such as a limit that has held its
+            change, by host or record id.
         default_logins: The hosts whose login came from `pic:defaultLogin`.
-        closed: The entry of each closed host, which does not follow from its declaration.
-        annotations: The field of that name of each entry, by host, like `former_annotations`.
-        unclear_requirements: As in `Desired`.
+        closed: The finished entry of each host that pic blocks in place of deleting it. Such an
+            entry does not follow from the host's declaration.
+        annotations: The value of `HostEntry.annotations`, by host.
+        former_annotations: The value of `HostEntry.former_annotations`, by host.
+        unclear_requirements: The hosts whose annotation `require-login` is invalid or misspelt.
         bypasses: The fields `second_name_of` and `bypassed` of each live host that has them.
         opened_behind_blocks: The hosts whose entry gets `opened_behind_block`.
-        displaced_rules: The field of that name of each entry that has it, by host.
+        displaced_rules: The value of `HostEntry.displaced_rules`, for each host that has one.
     """
 
     memory: Memory
@@ -205,8 +224,8 @@ class RegisterBuilder:
             old.records, dict(self._make_record_entries(records)), reasons
         )
         record_entries = {name: self._with_hold_marks(name, entry) for name, entry in next_records}
-        # A target that did not answer keeps its entries: the stored ones, or the newer copies that
-        # are `carried` in Pulumi's state.
+        # If Pangolin or Pi-hole did not answer, its entries stay: the stored ones, or the newer
+        # copies that are `carried` in Pulumi's state.
         stored = self.memory.stored
         carried = self.memory.carried
         if self.keeps_hosts:
@@ -218,12 +237,17 @@ class RegisterBuilder:
     def _without_needless_change(self, new: HostEntry, old: HostEntry | None) -> HostEntry:
         """Return the new entry, or the old one if the new only clears the notes on the last write.
 
-        Those matter only until that write is finished. Clearing them is not worth a deployment.
+        These notes, such as `last_move` and `dropped_denials`, help pic to recover if its last
+        write to Pangolin has failed. They matter only until that write is finished, and clearing
+        them is not worth a deployment.
         """
         if old is None:
             return new
         if old.rules_while_open is not None:
-            # This note must not pass on to a write that repairs or renews the protection.
+            # This note says that the last write was to give the host its first protection. So the
+            # old entry is reused only if that write is confirmed and the host is still protected.
+            # Otherwise a write that repairs or renews the protection would inherit the note, and
+            # pass for the first.
             lives = self.inventory.get_own_objects(old.host)
             is_protected = bool(lives) and not write_notes.is_seen_unprotected(lives[0])
             if not (is_protected and self.memory.is_confirmed(old.host)):
@@ -258,7 +282,7 @@ class RegisterBuilder:
         """
         registered = self.memory.register.hosts
         entries = {}
-        # The register was lost.
+        # A removed host has no entry if the register was lost.
         for host in self.removed_access.keys() - registered:
             entry = make_entry_from_live(self.inventory.get_own_objects(host)[0])
             if entry.namespace:
@@ -289,7 +313,8 @@ class RegisterBuilder:
         gateways = tuple(sorted(self.gateways.get((resource.namespace, host), ())))
         moved_from = self.moved_from.get(host, "")
         former_names = resource.former_names
-        # A hold may keep a list that no source has at the moment.
+        # A hold may keep a list of roles or users that no source has at the moment. The plan then
+        # lacks their former names, so the old entry supplies them.
         if registered and not registered.gone and (resource.kept or host in self.held):
             former_names = registered.former_names
         set_by_others = resource.unmanaged
@@ -297,7 +322,8 @@ class RegisterBuilder:
         # among the protection that others have set.
         if spec.enabled is False and self.memory.keeps_hashes:
             set_by_others = replace(set_by_others, enabled=False)
-        # The end of a requirement needs an approval, so a mistake must not begin one.
+        # Dropping `require-login` needs an approval. So an invalid or misspelt annotation must not
+        # begin the requirement, or removing that mistake would be held.
         requires_login = resource.requires_login
         if host in self.unclear_requirements:
             requires_login = registered is not None and registered.requires_login
@@ -339,7 +365,8 @@ class RegisterBuilder:
         if registered and lives and lives[0].is_observed:
             is_confirmed = self.memory.is_confirmed(host)
             entry = write_notes.with_notes(entry, registered, lives[0], is_confirmed=is_confirmed)
-        # If both entries have a hash and no placeholder, pic can detect edits of the kept host.
+        # pic can detect edits of a kept host only if the old and the new `spec_hash` are real
+        # hashes, and not placeholders such as `UNSETTLED`.
         if old and all(
             serialise.parse_deployed_hash(version.spec_hash) for version in (old, entry)
         ):
@@ -347,7 +374,7 @@ class RegisterBuilder:
         return entry
 
     def _reopens(self, host: str) -> bool:
-        """Say whether this run lifts a temporary block, or no run is known to have done so."""
+        """Say whether this run lifts pic's temporary block, or an earlier try is unconfirmed."""
         old = self.memory.register.hosts.get(host)
         if old is None or host in self.withheld:
             return False
@@ -414,8 +441,8 @@ class RegisterBuilder:
         """Return the entry of a withheld host. It has the approved protection, not the deployed.
 
         `is_live` is true if the host stays published with a block, and false if it has no resource
-        or no backend. Then only the entry's `unmanaged` remembers the protection that others had
-        set.
+        or no backend. In the second case, only the entry's field `unmanaged` remembers the
+        protection that others had set, such as a password from the dashboard.
         """
         entry = self._make_host_entry(withheld.resource)
         approved = withheld.approved
@@ -458,8 +485,8 @@ class RegisterBuilder:
             # Release 0.1.0 left Pangolin's default login on at new hosts. Its format of the hash
             # lets the next run name that as the likely cause of the hold.
             return old.spec_hash
-        # A hash cannot vouch for a host that uses a shared policy of Pangolin, whose access is
-        # unknown (`why`), or that has a second resource (`ambiguity`).
+        # An unchanged hash does not prove an unchanged access if the host uses a shared policy of
+        # Pangolin, if its access is unknown (`why`), or if it has a second resource (`ambiguity`).
         if any(live.policy.shared or live.access.why or live.ambiguity for live in lives):
             return serialise.UNSETTLED
         return serialise.hash_spec(resource.spec)
@@ -478,8 +505,9 @@ class RegisterBuilder:
             # This is the ingress class or the Gateway that the record has its address from.
             proxy = record.proxy
             # After an Ingress changes its class, its status has the old controller's address for a
-            # while. Keep the old proxy until the address changes. Otherwise that change would look
-            # like one between the nodes of a single controller.
+            # while. Keep the old `proxy` until the address changes. Otherwise the change to the new
+            # controller's address would look like a change between the nodes of a single
+            # controller.
             if old and old.proxy and old.ip == record.ip and not old.gone:
                 proxy = old.proxy
             entry = RecordEntry(
@@ -541,8 +569,7 @@ class RegisterBuilder:
         # An entry that was made from the state has no time and no serial yet.
         since = old.since or self.memory.now
         serial = old.serial or 1
-        # Content is every field but the time, the serial and the unversioned ones, such as role
-        # ids.
+        # The content is every field except `since`, `serial` and those in `_UNVERSIONED`.
         content_of = _CONTENT_GETTERS[type(new)]
         is_same = content_of(new) == content_of(old)
         if (
@@ -601,7 +628,11 @@ class RegisterBuilder:
         )
 
     def _select_taken_records(self, entries: Mapping[str, RecordEntry]) -> dict[str, RecordEntry]:
-        """Return the entries of records that others have now, so that pic takes none back."""
+        """Return the entries of the requested DNS records that someone else has in Pi-hole.
+
+        These entries must not expire. They show that the record was once this stack's and has been
+        taken from it, so that pic does not take the record back.
+        """
         return {
             name: entry for name, entry in entries.items() if entry.host in self.foreign_records
         }
@@ -624,7 +655,10 @@ class RegisterBuilder:
         }
 
     def _is_served_by_others(self, entry: AnyEntry) -> bool:
-        """Say whether a former host is online without pic's marker. Reports need its owner."""
+        """Say whether a former host is online through a resource that belongs to no stack of pic.
+
+        Its entry stays, because reports need to name the namespace that owned the host.
+        """
         other = self.inventory.find_blocking_object(entry.host, None)
         return isinstance(entry, HostEntry) and other is not None and other.is_foreign
 
@@ -693,8 +727,8 @@ def _group_by_bucket(entries: Mapping[str, Entry]) -> dict[str, dict[str, Entry]
 def with_records_left(plan: Plan, stored: Register, left: Collection[Record]) -> Plan:
     """Return a plan whose register still has the DNS records that this run cannot delete.
 
-    Those records are `left`. If their entries were marked as gone, only Pulumi's state could prove
-    that they are this stack's, and a run without the state would never delete them.
+    Those records are `left`. If their entries said that they are gone, only Pulumi's state could
+    prove that they are this stack's, and a run without the state would never delete them.
     """
     if plan.register is None:
         return plan

@@ -1,10 +1,16 @@
-"""Looks up the entries that the other stacks of a cluster have for a host or a DNS record.
+"""Looks up what the other stacks of a cluster have recorded for a host or a DNS record.
 
-Their registers may be large, and are parsed only as far as they are asked. So nothing here iterates
-over entries. The stack that wants a name judges such an entry by its own `pic:tenants` and
-`pic:moveAfter`, which is why all stacks of a cluster should have the same values.
+Each stack has a register: ConfigMaps, called buckets, with an entry for each of its hosts and
+records. Before a stack creates wiki.example.com, it has to know whether another stack has that
+host, or has lately removed it and still reserves the name. Each bucket notes the stack id, the
+cluster and the Pi-hole that it was written for.
 
-Each bucket notes the stack id, the cluster and the Pi-hole that it was written for.
+The other registers may be large, and an entry is parsed only when it is looked up. So nothing here
+iterates over entries.
+
+The stack that wants a name judges another stack's entry by its own `pic:tenants` and
+`pic:moveAfter`, which decide how long a name stays reserved. That is why all stacks of a cluster
+should have the same values.
 """
 
 from collections.abc import Collection
@@ -34,9 +40,10 @@ class OtherStackEntry(Generic[Entry]):
 
     Attributes:
         stack: The label of that stack.
-        is_same_target: Whether both stacks surely deploy to the same system. Nothing says which
-            Pangolin an operator serves. So if only one stack uses the Integration API, the entry
-            reserves its host, but never makes this stack remove a live one.
+        is_same_target: Whether both stacks surely deploy to the same system. A stack deploys either
+            through Pangolin's Integration API or through an operator, and nothing says which
+            Pangolin an operator serves. So if only one of the stacks uses the API, the entry
+            reserves its host, but never makes this stack remove a host that exists.
     """
 
     stack: str
@@ -82,7 +89,7 @@ class OtherStacks:
                 and (organisation.url, organisation.org) != own_organisation
             ):
                 continue
-            # Only a stack that uses the Integration API stores an organisation or a hash.
+            # Only a stack that uses the Integration API stores an organisation or a `spec_hash`.
             other_uses_api = bool(organisation or entry.spec_hash)
             is_same_target = other_uses_api == uses_api
             found.append(OtherStackEntry(stack, entry, is_same_target))
@@ -143,8 +150,8 @@ def find_other_stacks(
 def has_lost_conflict(entry: AnyEntry) -> bool:
     """Say whether a stack removed a host or a record because another stack had it first.
 
-    The register has no field for that, and uses values that occur in no other case. A host is noted
-    as moved from its own namespace, and a record as removed by its owner.
+    The register has no field for that, and uses values that occur in no other case. A host's entry
+    is gone and has its own namespace in `moved_from`. A record's entry has `GoneBy.OWNER`.
     """
     if isinstance(entry, RecordEntry):
         return entry.gone_by is GoneBy.OWNER

@@ -1,4 +1,8 @@
-"""Defines the kinds of owner that a live object can have, and tells them apart by its labels."""
+"""Defines the kinds of owner that a live object can have, and tells them apart by its labels.
+
+A live object is what exists for a host: a PangolinResource in the cluster, or a resource in
+Pangolin itself. pic must not change or delete the object of another stack or client.
+"""
 
 from dataclasses import dataclass
 from enum import StrEnum
@@ -8,7 +12,8 @@ from pic.model.plan import LiveResource
 
 # The stack label and the stack id decide. An object that lost its labels may still be ours while
 # pic is among its field managers, which the API server records in `metadata.managedFields`. Anyone
-# who may write objects can write both, so `Memory` also asks the register.
+# who may write objects can forge labels and field managers. So `Memory` also asks the register, the
+# ConfigMaps in which pic records the objects that it has made.
 
 
 class OwnerKind(StrEnum):
@@ -19,11 +24,12 @@ class OwnerKind(StrEnum):
     STRIPPED: This stack, but the object has lost its labels.
 
     EARLIER: The stack in `pic:adoptFrom`, or the host is named in `pic:takeOver`. This stack takes
-    the object over if a source asks for it, and otherwise leaves it alone.
+    the object over if an Ingress, an HTTPRoute or a Service (a source) asks for its host, and
+    otherwise leaves it alone.
 
     OTHER_STACK: Another stack of pic.
 
-    PREDECESSOR: The Go controller, whose labels pic uses too.
+    PREDECESSOR: The Go controller that pic replaces, and whose labels pic uses too.
 
     STRANGER: Unknown. The object has this stack's labels, but pic did not make it.
 
@@ -99,7 +105,9 @@ class Ownership:
         name_label = live.labels.get(names.NAME_LABEL, "")
         # With pic:ownerReferences false, only the labels name the owner.
         uid_label = live.labels.get(names.UID_LABEL, "")
-        # An object keeps its name when another source takes its host, and a long name is cut.
+        # The object's name has the name of the source that it was made for, and stays when another
+        # source takes over the host. A long source name is cut there. So both the source in the
+        # name and the present source are tried.
         source_in_name = live.name.removeprefix(f"pic-{live.namespace}-").rpartition("-")[0]
         present_source = owner.name if owner else name_label
         sources = source_in_name, present_source

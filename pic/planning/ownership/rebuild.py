@@ -1,10 +1,12 @@
 """Says how a stack gets its hosts and DNS records back after its id or its cluster has changed.
 
-pic cannot tell a cluster that is gone from one that still runs a stack with the same name. So it
-only names the settings, and the user decides.
+pic puts a marker with the first characters of `pic:stackId` on its resources in Pangolin and on its
+records in Pi-hole. A stack that is set up again with a new id therefore takes its own hosts for
+another stack's, and leaves them alone. The stack's register, a set of ConfigMaps (buckets) that
+list its hosts, notes the id too. So the registers show which ids are in use in this cluster.
 
-pic marks its resources in Pangolin and its records in Pi-hole with the first characters of
-`pic:stackId`. The buckets of a stack's register note this id too.
+pic cannot tell a cluster that is gone from one that still runs a stack with the same name. So it
+only names the settings to change, and the user decides.
 """
 
 from collections.abc import Sequence
@@ -45,7 +47,8 @@ def report_rebuilt_cluster(
     """
     snapshot = request.snapshot
     settings = request.settings
-    # Sources ask for these hosts, but someone else has the host or its DNS record.
+    # This stack's Ingresses, routes or Services ask for these hosts, but someone else has the host
+    # or its DNS record.
     taken_hosts = desired.conflicts | desired.foreign_records
     foreign_records = [
         record for record in snapshot.records or () if record.stack_id and not record.ours

@@ -1,7 +1,8 @@
 """Reports a register that is missing, new, stale or damaged, and a stack without an id.
 
-A bucket's serial rises with each write, and Pulumi's state remembers the serials of the last
-deployment.
+The register is pic's record of who owns each host and how the host is protected. It is stored in up
+to 16 ConfigMaps, called buckets. Each bucket has a serial that rises with each write, and Pulumi's
+state remembers the serials of the last deployment.
 """
 
 from collections.abc import Iterator
@@ -76,14 +77,16 @@ def _check_register_exists(request: PlanRequest) -> Iterator[Notice]:
             yield _make_register_notice(
                 Reason.REGISTER_BEGUN, f"the register moves to namespace {namespace}"
             )
-        # `strict` means here that live objects bear this stack's id, so there has been a register.
+        # `strict` means here that existing objects bear this stack's id. Only a run with a register
+        # sets that id, so there has been a register.
         case RegisterStatus.ABSENT if memory.strict:
             yield _make_register_notice(
                 Reason.REGISTER_MISSING,
                 f"the register is missing from namespace {namespace}."
                 f" {wording.name_deployer()} writes it again from the state and the live hosts",
             )
-        # A new stack begins its register with its first host, which is worth no notice.
+        # The stack has hosts already, but has never had a register. A new stack gets no notice,
+        # since it simply begins its register with its first host.
         case RegisterStatus.ABSENT if any(
             memory.classify_owner(live) is OwnerKind.OURS for live in request.snapshot.live
         ):

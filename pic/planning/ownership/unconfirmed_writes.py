@@ -1,10 +1,15 @@
 """Finishes writes to Pangolin that a run may have left incomplete, and finds changed credentials.
 
-pic writes the register before the host, so after a failure the entry no longer has the access that
-the write was to remove. The record of writes (`pic.model.writes`) still names that access, until a
-run has seen the write complete.
+pic first writes a host's entry in the register, its record of what it has deployed, and then the
+host. Say that an Ingress drops its password, and the write to Pangolin fails. The live host, the
+one in Pangolin, still has the password, but the entry does not. The next run would take the
+password for someone else's, and leave it.
 
-In an `Access`, None leaves a part alone, and an empty value removes it.
+So a write counts as unconfirmed until a run has seen it complete. Until then, the record of writes
+(`pic.model.writes`) names the access that the write was to remove.
+
+A credential is a password, a PIN or basic authentication. In an `Access`, None leaves a part alone,
+and an empty value removes it.
 """
 
 from collections.abc import Iterator, Sequence
@@ -77,7 +82,7 @@ def find_unverified_credentials(
     written_ids = memory.writes.credential_ids.get(live.pangolin_id, {})
     for credential in resource.spec.access.credentials:
         if credential in written_ids:
-            # A snapshot file has no ids.
+            # A snapshot that was saved to a file has no live ids. A missing id counts as unchanged.
             if (
                 live.credential_ids.get(credential, written_ids[credential])
                 != written_ids[credential]

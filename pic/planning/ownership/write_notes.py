@@ -1,7 +1,13 @@
 """Notes in a host's entry what the host was like before a write, in case that fails. No I/O.
 
-pic writes the register first. Without these notes, it could not tell a leftover `deny` from one
-that someone has added since, nor a refused password from one that the host has lost.
+pic first writes the host's entry in the register, its record of what it has deployed, and then the
+live host in Pangolin. That write is unconfirmed until a run has seen it complete. If it fails, the
+entry and the host differ, and the next run needs two notes to tell why:
+
+- `dropped_denials` has the `deny` rules that the write was to remove. Without it, a leftover rule
+  would look like one that someone has added since, and its removal would need an approval.
+- `rules_while_open` says that the write was to give a public host its first password or allow list.
+  Without it, a password that Pangolin has refused would look like one that the host has lost.
 """
 
 from dataclasses import replace
@@ -17,7 +23,11 @@ from pic.model.register import HostEntry
 def with_notes(
     entry: HostEntry, old: HostEntry, live: LiveResource, *, is_confirmed: bool
 ) -> HostEntry:
-    """Return a planned entry with its notes. `is_confirmed` is about the write of `old`."""
+    """Return a planned entry with the notes for the write that this run is about to make.
+
+    `old` is the host's previous entry, and `is_confirmed` says whether the write of `old` is known
+    to be complete.
+    """
     dropped = _list_dropped_denials(entry, old, live, is_confirmed=is_confirmed)
     open_rules = _find_rules_while_open(entry, old, live, is_confirmed=is_confirmed)
     if not dropped and open_rules is None:
@@ -28,7 +38,7 @@ def with_notes(
 def _list_dropped_denials(
     entry: HostEntry, old: HostEntry, live: LiveResource, *, is_confirmed: bool
 ) -> tuple[AccessRule, ...]:
-    """Return the live `deny` rules that the guard lets this write remove."""
+    """Return the live `deny` rules that this write removes, since the planned rules lack them."""
     planned = entry.access.rules
     if not planned or live.policy.shared:
         return ()
@@ -57,15 +67,20 @@ def without_withdrawn_protection(
 ) -> HostEntry:
     """Return an unconfirmed entry without a first protection that was refused and then withdrawn.
 
-    The host never had that password or allow list, so pic's block ends without an approval.
+    Say that the public wiki.example.com is to get a password. The write fails, so pic blocks the
+    host. Then the owner removes the annotation again. The entry has the password, so lifting the
+    block would seem to drop a protection. But the host never had that password or allow list, so
+    pic's block ends without an approval.
     """
     if entry.rules_while_open is None or not is_seen_unprotected(live):
         return entry
-    # A host that the provider has blocked counts as disabled by pic.
+    # pic's Pulumi provider may have shut the host during the failed write. Such a host shows as
+    # disabled, but not as disabled by others.
     is_shut_by_provider = not (live.policy.enabled or live.is_disabled_by_others)
     if not (is_shut_by_provider or entry.has_temporary_block(is_confirmed=False)):
         return entry
-    # While the request stands, the entry shows which rules a user has approved with it.
+    # While the plan still asks for a protection, the entry has to stay whole: it shows which rules
+    # a user has approved together with that protection.
     if not _is_unprotected(planned.spec.policy):
         return entry
     no_credentials: dict[str, Any] = dict.fromkeys(CREDENTIALS)
