@@ -28,20 +28,26 @@ from pic.model.published import Known
 BUCKETS = "0123456789abcdef"
 # Stands in place of a digit for the ConfigMap of `Register.known`.
 ORGANISATION = "org"
-# The annotations about access, by source and then by name (`guard.access_annotations`).
+# The annotations about access, by the hash of their source and then by name
+# (`guard.access_annotations`).
 AccessAnnotations = Mapping[str, Mapping[str, str]]
 _LATEST = datetime(9000, 1, 1, tzinfo=UTC)
 
 
 class GoneBy(StrEnum):
-    """Why a host is gone. The guard counts only the hosts that pic removed without being told.
+    """Why a host is gone. Only removals by `PIC` count towards the limit on removals.
 
-    PIC: No Ingress asked for it any more.
-    KUBERNETES: Kubernetes deleted its object, together with its Ingress. A host of the Integration
-        API has no object, so there it means `HostEntry.has_left`.
-    OWNER: Its Ingress is disabled, or its namespace is a preview environment.
-    ACKNOWLEDGED: A user acknowledged its removal.
-    RENAMED: Its resource has become another host, by a rename in Pangolin's dashboard.
+    Attributes:
+        PIC: pic removed the host without being told, because no Ingress asked for it any more.
+        KUBERNETES: Kubernetes deleted its PangolinResource, together with its Ingress. A host that
+            pic deploys through Pangolin's Integration API has no such object, so there the value
+            means `HostEntry.has_left`.
+        OWNER: Its Ingress is disabled, its namespace is a preview environment, or its removal is
+            exempt from the limit for another reason. A DNS record gets this value only if another
+            stack had the record first.
+        ACKNOWLEDGED: A user approved its removal.
+        RENAMED: Its resource has become another host, by a rename in Pangolin's dashboard. The DNS
+            records of the old name get this value too.
     """
 
     PIC = formats.GONE_BY_PIC
@@ -52,12 +58,16 @@ class GoneBy(StrEnum):
 
 
 class Barrier(StrEnum):
-    """What keeps strangers out of a host, and would be bypassed by a second name for it.
+    """The kind of protection that a second name for a host would bypass.
+
+    Say that wiki.example.com has a password from Pangolin's dashboard. A new public host
+    docs.example.com with the same backend is a second name, and would let visitors in without that
+    password.
 
     LOGIN: A login from Pangolin's dashboard.
-    ADDRESS_LIST: Rules from there that admit only some addresses.
-    BLOCK: pic's block of a host whose login is gone.
-    UNREAD_RULES: Rules that pic has failed to read.
+    ADDRESS_LIST: Rules from the dashboard that admit only some IP addresses.
+    BLOCK: The block that pic puts on a host whose login is gone.
+    UNREAD_RULES: Rules that pic has failed to read, and that may keep visitors out.
     """
 
     LOGIN = formats.BARRIER_LOGIN
@@ -80,7 +90,10 @@ class LastMove:
 
 
 class PassedFilter(NamedTuple):
-    """A filter that visitors have passed at a proxy (`guard.proxies.missed_filters`).
+    """A check that a proxy has applied to a host's visitors (`guard.proxies.missed_filters`).
+
+    The proxy is an ingress controller or a Gateway. Such a check is called a filter: a login, a
+    call to an external service, a list of allowed addresses or a plugin.
 
     Attributes:
         kind: A `FilterKind`, or `unread`.
@@ -96,17 +109,20 @@ class PassedFilter(NamedTuple):
 class ProxyEntry:
     """The routes and filters that pic last saw at the proxy that a host leads to.
 
+    A proxy is an ingress controller or a Gateway that is the backend of a whole host. A filter is a
+    check that the proxy puts in front of a route, such as a login or a list of allowed addresses.
     The register has little room, so a short hash stands for each route, filter or backend.
 
     Attributes:
         address: The proxy's Service and port.
         logins: The names of the logins in front of the host's routes.
-        filters: The names of the address lists and unknown filters in front of them.
-        public: A hash for each route that strangers reached, each unapproved filter that they
-            passed, and each kind that pic could not list.
-        sources: A hash for each route that has asked for the host, as long as it is served there.
+        filters: The names of the address lists and unknown filters in front of those routes.
+        public: A hash for each route that visitors without credentials reached, each unapproved
+            filter that they passed, and each kind of object that pic could not list.
+        sources: A hash for each route that has asked for the host, as long as the proxy serves it.
         protected: The hashes of the routes that have a login (`guard.proxies.lost_logins`).
-        passed: Each filter that is not harmless, also one that is missed or whose route is absent.
+        passed: Each filter that may keep visitors out. That includes a filter which has since left
+            its route, or whose route is absent.
         backends: A hash for each backend of the routes (`guard.second_names`).
     """
 
@@ -128,60 +144,109 @@ class ProxyEntry:
 
 @dataclass(frozen=True, slots=True)
 class HostEntry(HostOrPort):
-    """The register's entry for a public host.
+    """What the register remembers of one host or port: its owner, its access and its history.
 
-    Attributes:
-        name: The name of its PangolinResource.
-        source: The kind and the name of the object that asks for it, such as `Ingress/web`.
+    A source is an Ingress, an HTTPRoute or a Service that asks for the host. A risky change, such
+    as a dropped login, is held: pic does not deploy it until a user approves its digest, a code
+    that pic prints. A host is kept if pic declares it as it exists, because of a hold or a broken
+    source.
+
+    The attributes form three groups. `pic.model.bucket_data` writes the first two into a ConfigMap,
+    and `pic.snapshot.register` reads them back.
+
+    Stored:
+        host: The name, such as `wiki.example.com`, or a port, such as `tcp:5432`. It is stored as
+            the entry's key in the ConfigMap.
+        namespace: The namespace of its PangolinResource, which normally owns the host. Behind a
+            Gateway, this is the Gateway's namespace, and `tenants` has the owners. It is empty if
+            unknown.
+        name: The name of its PangolinResource. A host that pic deploys through Pangolin's
+            Integration API has no such object, but has a namespace and a name all the same. The
+            name is stored only if it differs from the one that pic would derive.
+        source: The kind and the name of its first source, such as `Ingress/web`, or of the Gateway
+            that it leads through; empty if unknown.
         tunnel: The namespace and the name of its tunnel, such as `pangolin/default`.
-        since: When this entry began.
-        serial: Rises whenever this entry changes.
+        sso: Whether pic has set Pangolin's single sign-on, so that visitors need an account.
+        block_access: Whether the host is meant to be blocked, as by the annotation `block-access`.
+            This leaves out the temporary block of a host that is `withheld` or `closed`.
+        since: When this entry began, or when the host last changed its namespace.
+        serial: The entry's version. Digests cover it, so an approval fits only one version. It
+            rises with each approval and with most changes; `ownership.next_register` has the
+            exceptions.
         gone: When pic noticed that the host is gone; empty while it is exposed.
-        gone_by: Who removed or closed it; None while it is exposed.
-        spec_hash: A hash of the deployed backends and access, which Pangolin's list does not show.
-            It is empty for an object of an operator.
+        gone_by: Who removed or closed the host; None while it is exposed.
+        spec_hash: A hash of the deployed backends and access, which Pangolin's list of resources
+            does not show. A value that matches no plan, such as `serialise.UNSETTLED`, makes each
+            run read the host in detail. It is empty if an operator deploys the host.
         access: The roles, users, rules, passwords and the like that pic has set.
-        tenants: The namespaces that own it, if it leads through a Gateway.
-        moved_from: The namespace that it has moved from, as long as that one still asks for it.
+        tenants: The namespaces that own the host, if it leads through a Gateway.
+        moved_from: The namespace that the host has moved from, as long as that namespace still asks
+            for it. If it equals `namespace` in a gone entry, pic has removed the host because
+            another stack had it first.
         role_ids: The id of each role in `access`, since names can change; empty if unknown.
-        user_ids: The same for each user.
+        user_ids: The id of each user in `access`; empty if unknown.
         former_names: The names that its roles and users have had, and that a source may still use.
-        stored_access: `access` as it is stored, if one of its names no longer stands for just the
-            member who had it; else None. It lasts only for a run, like the next field.
-        unproven_roles: The roles whose ids have other names now, while pic has not read whether
-            the host's resource has those ids (`ownership.member_ids`).
-        unmanaged: The protection that others had set when pic last read the host. It also has a
-            login or rules of theirs that a hold has copied into `sso` or `access`.
-        second_name_of: The host whose protection this held host would bypass. If it is unpublished,
-            `unmanaged` has that host's login, or a password that stands for another barrier.
-        bypassed: The kind of that protection.
-        opened_behind_block: Whether it is blocked, and would be more open without the block than it
-            was before (`guard.opened_names`).
-        withheld: Whether pic keeps the host blocked or unpublished for now, since it cannot write
-            this protection, or the one that the sources ask for.
-        former_uid: The object that this one replaced in a move. It is ours until it is gone.
-        shared: The routes and filters at its proxy that a user has approved, each as a short text
-            such as `apps/shop@hash`.
-        gateways: The Gateways that it was published through, each as `namespace/name`.
-        last_move: How it came to its namespace; None once it has changed after that.
-        marks: The limits that have held its changes, and its flags (`guard.hold_marks`).
-        proxy: None if it leads to no proxy, or a release before 0.3.0 has written the entry.
+        unmanaged: The protection that others had set when pic last read the host, such as a
+            password from Pangolin's dashboard. If a hold has copied their login or rules into `sso`
+            or `access`, this field has those too, so that they do not pass for pic's own.
+        withheld: Whether pic blocks the host or leaves it unpublished for the time being, since it
+            cannot write the protection in this entry, or the protection that the sources ask for.
+        second_name_of: The host whose protection this held host would bypass (see `Barrier`); else
+            empty. While this host is unpublished, `unmanaged` has the other host's login, or a
+            placeholder password if the other host's protection is not a login.
+        bypassed: The kind of protection that the host in `second_name_of` has.
+        former_uid: The uid of the PangolinResource that a move has replaced. The entry names only
+            the new object, so this uid proves that the old object is this stack's until it is
+            deleted.
+        shared: The routes and filters at its proxy (see `ProxyEntry`) that a user has approved,
+            each as a short text such as `apps/shop@hash`.
+        gateways: The Gateways that the host was published through, each as `namespace/name`.
+        last_move: The host's move to its present namespace; None if there was none, or the entry
+            has changed since the move was finished. It counts while the write is unconfirmed, but
+            also after that for as long as the host leads to an old backend (`ownership.moves`).
+        marks: Notes for later runs: each limit that has held a change of the host, and flags such
+            as `FlagMark.AWAITED` (`guard.hold_marks`).
+        proxy: What pic last saw at the ingress controller or Gateway that the host leads to; None
+            if it leads to neither, or a release before 0.3.0 has written the entry.
         login_by_default: Whether its login came from `pic:defaultLogin`, and not from the
-            annotation `sso`. Only the message of a hold depends on it.
+            annotation `sso`. Only the wording of messages depends on it.
         closed: When pic blocked the host in place of deleting it; empty if it has not. The entry
-            is then as it was before, and `gone_by` says who would have removed the host.
-        reopened: Whether its last write was to lift the block of a closed or withheld host. It
-            matters only as long as that write is unconfirmed.
-        requires_login: Whether it was deployed with the annotation `require-login`.
-        annotations: The annotations with which its access was last deployed; empty if unknown.
-        former_annotations: The annotations before the last write, if `pic:autoApprove` has approved
-            it. They matter only as long as that write is unconfirmed, like the next two fields.
-        dropped_denials: The live `deny` rules that the last write was to remove.
-        rules_while_open: pic's rules before the last write, if that was to give a public host its
+            keeps the access that it had, and `gone_by` says who would have removed the host.
+        requires_login: Whether the host was deployed with the annotation `require-login`.
+        annotations: The annotations with which its access was last deployed, in a short form and by
+            the hash of each source; empty if unknown. `pic:autoApprove` finds edits by comparing
+            with them.
+        former_sources: The annotations of the sources that have dropped out of `annotations` while
+            the host is kept. They still show which source has set which part of the access, but
+            `pic:autoApprove` compares no edit with them.
+        opened_behind_block: Whether the host is blocked, and was created or has lost protection
+            during the block. Lifting the block then opens it further than it ever was open before
+            (`guard.opened_names`).
+        displaced_rules: pic's own rules, while `access` has a whole list of rules from the
+            dashboard in their place, during a hold or while the host is kept; else None.
+
+    pic writes the register before it writes the host to Pangolin. That write is unconfirmed until a
+    run has seen it complete. If it fails, the next fields tell pic's leftovers from edits by
+    others.
+
+    Stored, but counts only while the last write is unconfirmed:
+        reopened: Whether the write was to lift the block of a closed or withheld host. A block that
+            remains is then pic's own, and its end needs no approval. One reader does not ask
+            whether the write is confirmed: with this flag, `ownership.memory_builder` takes no
+            block from Pulumi's state into an up-to-date entry.
+        former_annotations: The annotations before the write, if `pic:autoApprove` has approved the
+            write. With them, the next run sees the same edit and can approve it again.
+        dropped_denials: The `deny` rules in Pangolin that the write was to remove.
+        rules_while_open: pic's rules before the write, if the write was to give a public host its
             first password or allow list; else None.
-        displaced_rules: pic's own rules, while `access` has a whole list from the dashboard.
-        former_sources: What `annotations` has lost while the host is kept or held. It still shows
-            which source has set which part, but `pic:autoApprove` compares no edit with it.
+
+    Lasts for one run, and is never stored:
+        stored_access: `access` as the register has it, if the name of one of its roles or users no
+            longer stands for just that role or user; else None. A run replaces the names in
+            `access` by the present ones (`ownership.member_ids`).
+        unproven_roles: The roles whose ids have other names in Pangolin, while pic has not read
+            whether the host's resource has those ids. Only that would prove a rename, since a
+            restored database may give an id to another role.
     """
 
     host: str
@@ -247,7 +312,7 @@ class HostEntry(HostOrPort):
         return replace(self, access=replace(self.access, roles=names), role_ids=role_ids)
 
     def with_access(self, access: Access) -> "HostEntry":
-        """Return a copy with another access, in which the members who stay keep their ids."""
+        """Return a copy with another access. The roles and users that stay keep their ids."""
         entry = replace(self, access=access, role_ids=(), user_ids=())
         for part in MEMBERS:
             if names := getattr(access, part):
@@ -257,12 +322,12 @@ class HostEntry(HostOrPort):
 
     @property
     def recorded_sources(self) -> AccessAnnotations:
-        """The annotations of each source that the host has its access from; empty if unknown."""
+        """The annotations that the host has its access from, by source hash; empty if unknown."""
         return {**self.former_sources, **self.annotations}
 
     @property
     def source_hashes(self) -> set[str]:
-        """The sources that are known to have asked for the host, also behind a proxy."""
+        """The hashes of the sources known to have asked for the host, also behind a proxy."""
         return {*self.recorded_sources, *(self.proxy.sources if self.proxy else ())}
 
     @property
@@ -271,7 +336,8 @@ class HostEntry(HostOrPort):
 
         Someone may have deleted the resource, or have taken it back from pic and kept it online.
         """
-        # An entry with a hash is a host of the Integration API, which Kubernetes cannot delete.
+        # Only a host of the Integration API has a `spec_hash`. Kubernetes cannot delete such a
+        # host, so `KUBERNETES` means that its resource has disappeared in another way.
         return self.gone_by is GoneBy.KUBERNETES and bool(self.spec_hash)
 
     @property
@@ -280,7 +346,7 @@ class HostEntry(HostOrPort):
         return self.withheld or bool(self.closed)
 
     def has_temporary_block(self, *, is_confirmed: bool) -> bool:
-        """Say whether a live block is the guard's, also if the last write has failed to lift it."""
+        """Say whether pic blocks the host for a hold, or may have failed to lift such a block."""
         return self.is_blocked_by_guard or (self.reopened and not is_confirmed)
 
     @property
@@ -323,8 +389,9 @@ class HostEntry(HostOrPort):
         # The object of a host behind a Gateway is in the Gateway's namespace, whoever owns it.
         if self.source.startswith(f"{GATEWAY}/"):
             return ()
-        # An entry that was made from the state or from an object has no serial, and no tenants.
-        # Without a source, it does not even show whether the host is behind a Gateway.
+        # An entry that pic has made from Pulumi's state or from an existing object has no serial,
+        # and no tenants. Without a source, it does not even show whether the host is behind a
+        # Gateway, so its namespace may not be the owner.
         if not self.source and not self.serial:
             return ()
         return () if FlagMark.INFERRED in self.marks else (self.namespace,)
