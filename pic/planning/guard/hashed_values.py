@@ -1,11 +1,12 @@
-"""Chooses the facts of each kind of change that an approval of it covers.
+"""Chooses, for each kind of risky change, which facts a user's approval covers.
 
 A user approves a risky change with its digest, which is a hash of these facts. A host may lead to a
 proxy, which is an ingress controller or a Gateway. For a change there, this module also lists the
 *tokens*: short texts that pic stores with the host, so that later runs know what is approved.
 
 Every text comes from `pic.model.formats`, and none from `hold_texts`, so that rewording a message
-changes no digest. A change to a result of this module voids the digests that users have been given.
+changes no digest. If you edit this module so that a function returns another text, the digests that
+pic has already shown to users stop working.
 """
 
 from collections.abc import Callable
@@ -50,6 +51,7 @@ def format_values(  # noqa: C901, PLR0911, PLR0912 - one flat case for each kind
             return _format_place(change.subject, format_access), formats.format_secrets(
                 change.secrets.values()
             )
+        # A new host or DNS record takes the name of a server that pic depends on, such as Pi-hole.
         case kinds.ServerNameUse():
             return formats.UNPUBLISHED, _format_new_place(change.planned)
         case kinds.LostLoginOrBlock():
@@ -77,6 +79,9 @@ def format_values(  # noqa: C901, PLR0911, PLR0912 - one flat case for each kind
         case kinds.ResourceTakeOver():
             included = [format_values(other, format_access)[1] for other in change.included]
             return formats.format_take_over(change.gained, change.dropped, included)
+        # These kinds remove something, so they have no new value. A removal is *awaited* if the
+        # Ingress may just not have been applied yet, *outside* if `pic:namespaces` does not list
+        # the namespace, and *marked* if an earlier run has noted that it needs an approval.
         case (
             kinds.AwaitedRemoval()
             | kinds.OutsideRemoval()
@@ -124,9 +129,11 @@ def covers_proxy_tokens(change: GuardedChange) -> bool:
 
 
 def list_lost_settings(loss: kinds.HandMadeLoss) -> tuple[str, ...]:
-    """Return the settings from Pangolin's dashboard that a digest names as given up.
+    """Return the settings from Pangolin's dashboard that a change would lose, for its digest.
 
-    A fixed text stands for a failure to read them, since the error may differ from run to run.
+    An example is a password that an administrator has set on a host that pic would delete. If pic
+    has failed to read the settings, a fixed text stands for the error, whose wording may differ
+    from run to run.
     """
     if loss.read_failure:
         return (*loss.settings, formats.UNREAD_SETTINGS)

@@ -58,9 +58,11 @@ class _Change:
     """The facts that a change of any kind can have. Each kind adds its `subject`.
 
     Attributes:
-        verdict: The category that reports show, such as removed or moved. Several kinds share one
-            verdict, which decides the limit in the settings that the change counts towards.
-        ignores_limit: Whether the change is held however many such changes the settings allow.
+        verdict: The category that reports show, such as removed or moved. Most verdicts have a
+            limit in the settings, which says how many such changes pass without an approval.
+            Several kinds can have one verdict. For example, a `HostMove` and a `TunnelMove` are
+            both "moved", so both count towards `pic:maxMoves`.
+        ignores_limit: Whether the change is held even if the run stays within that limit.
         was_held_earlier: Whether the change is held only because it exceeded its limit in an
             earlier run.
         loss: The settings from Pangolin's dashboard that an approval deletes or gives away.
@@ -97,10 +99,14 @@ class _OwnerChange(_Change):
 class HostMove(_OwnerChange):
     """A host moves to another namespace.
 
+    The host's resource, which is pic's object for it in Pangolin, belongs to one namespace. That is
+    usually the owner. Behind a Gateway, though, the resource belongs to the Gateway's namespace,
+    and the owners are the namespaces of the routes, which are called *tenants*.
+
     Attributes:
         old_owners: The namespaces that have the host; empty if pic does not know them.
-        new_tenants: The namespaces whose routes get the host, if it is behind a Gateway; empty if
-            only the namespace of the resource changes.
+        new_tenants: The tenants that get the host. It is empty if the host will not be behind a
+            Gateway, or if its owners stay and only its resource moves to another namespace.
         follows_deletion: Whether this run deletes the old owner's resource.
     """
 
@@ -170,8 +176,8 @@ class AccessComparison:
     Attributes:
         planned: The host as it is planned. Behind a Gateway, its `owners` are the routes.
         sources: All Ingresses and routes, by their key.
-        before: The access before the run. It lacks the new restrictions that the run deploys even
-            while the change is held.
+        before: The access before the run. The host may have a stricter access while the change is
+            held, because the run still deploys the parts of an edit that only keep visitors out.
         wanted: The access after an approval.
         opens: Whether the host would become public.
         lacks_required_login: Whether the host has `require-login`, but would have no login. An
@@ -196,10 +202,12 @@ class _AccessChange(_Change):
     Attributes:
         widenings: Why visitors might get in who could not before.
         parts: The parts of the access that must let in nobody new while the change is held.
-        bypass: Another host and its kind of protection, if this existing host would become a public
-            way into the same application.
-        objection: Why `pic:autoApprove` does not approve the change; None if a deliberate edit of
-            an annotation asks for it.
+        bypass: The name of another host whose protection the change would undermine, and the kind
+            of that protection; else None. Say that wiki.example.com has a password from Pangolin's
+            dashboard, and that the existing host docs.example.com leads to the same application. If
+            docs.example.com becomes public, its visitors bypass that password.
+        objection: Why the setting `pic:autoApprove` may not deploy the change without asking a
+            user. It is None if the owner has clearly asked for the change by editing an annotation.
         lacks_auto_approval: Whether `pic:autoApprove` would lift the hold, if it were set.
     """
 
@@ -217,11 +225,16 @@ class _AccessChange(_Change):
 class LostLoginOrBlock(_AccessChange):
     """A host loses its last login method, its block, or both.
 
+    The block may have come from the annotation `block-access`. pic also blocks a host if its
+    ingress controller or Gateway relies on an address allow list. Such a list sees the tunnel's
+    address for every visitor, and so may admit them all.
+
     Attributes:
         default_login_has_ended: Whether the login came from `pic:defaultLogin`, which is now off.
-        is_behind_proxy: Whether the host's ingress controller or Gateway may have caused the block,
-            by an address list that Pangolin's requests would bypass.
-        has_unlisted_kinds: Whether there are objects that pic has no permission to list.
+        is_behind_proxy: Whether the host leads to an ingress controller or a Gateway, so that an
+            address allow list may have been the cause of the block.
+        has_unlisted_kinds: Whether pic lacks the permission to list some kinds of Kubernetes
+            object. The allow list may then still exist unseen, and the message says so.
     """
 
     default_login_has_ended: bool
@@ -253,7 +266,12 @@ class VisibilityChange(_AccessChange):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class BackendChange(_Change):
-    """A host loses a backend or a site, which is a network that Pangolin reaches by a tunnel."""
+    """A host loses a backend or a site, which is a network that Pangolin reaches by a tunnel.
+
+    Attributes:
+        host_kind: Whether pic deploys the host through Pangolin's API or through an operator. The
+            message takes its word for a tunnel from here.
+    """
 
     verdict = Verdict.RETARGETED
     subject: HostSubject
@@ -315,7 +333,10 @@ class ResourceTakeOver(_Change):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class AwaitedRemoval(_Change):
-    """A subject is removed although its source may still arrive, as in a rebuilt cluster."""
+    """A subject would be removed, but its source may just not have been applied yet.
+
+    In a rebuilt cluster, for example, pic may run before the Ingresses are restored.
+    """
 
     verdict = Verdict.REMOVED
     subject: Subject
@@ -345,8 +366,9 @@ class RemovalOverLimit(_Change):
 
     Attributes:
         is_limit_a_ratio: Whether `pic:maxRemovalRatio` has raised the limit.
-        passes_in_time: Whether the removal only waits until earlier removals leave
-            `pic:removalWindow`.
+        passes_in_time: Whether the removal needs no approval if the user waits. The limit also
+            counts the removals of the last `pic:removalWindow`, such as 24 hours, and this removal
+            exceeds the limit only because of those.
     """
 
     verdict = Verdict.REMOVED
@@ -382,7 +404,8 @@ class _ClosingDeletion(_Change):
 
     Attributes:
         is_run_refused: Whether the host stays online for now, because the guard refuses the whole
-            run and such a run closes no host.
+            run. The guard does so if a run would remove all hosts or all DNS records, which usually
+            comes from a wrong setting. A refused run closes no host.
     """
 
     verdict = Verdict.REMOVED
@@ -415,9 +438,10 @@ class PrivateReplacement(_ClosingDeletion):
     included: "Sequence[GuardedChange]"
 
 
-# Visitors get further at a proxy, which is an ingress controller or Gateway that a whole host leads
-# to. A filter is what the proxy puts in front of a route, such as a login or an address list. pic
-# remembers the approval of these changes as short texts, called tokens.
+# Pangolin may send all requests for a host to a proxy, which is an ingress controller or a Gateway.
+# The following changes let visitors reach more of what that proxy serves or protects. A filter is
+# what the proxy puts in front of a route, such as a login or an address list. pic remembers the
+# approval of these changes as short texts, called tokens.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -462,7 +486,12 @@ class ExposedBy(Enum):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class ExposedRoutes(_Change):
-    """Visitors reach routes that have not opted in, or pass filters that pic does not know.
+    """A host exposes routes at its proxy that may not be meant for visitors from the internet.
+
+    The proxy serves every route of the host, including one that has not *opted in* to being exposed
+    through Pangolin, for example with the annotation `enabled: "true"`. A route may also rely on a
+    filter that pic does not know, such as a plugin. pic then cannot tell whether that filter still
+    keeps out visitors who come through the tunnel.
 
     Attributes:
         second_name: The change by which this new host would also bypass another host's login. The

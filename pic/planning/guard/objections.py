@@ -25,7 +25,7 @@ MOST_LOGINS = 5
 class PlainObjection(Enum):
     """An objection that has no further facts."""
 
-    # These apply whichever annotation of the host was edited.
+    # These concern the whole host or run, so it does not matter which annotation was edited.
     NEW_HOST = auto()
     NO_BASELINE = auto()
     LOSES_FILTER = auto()
@@ -61,7 +61,12 @@ class AmbiguousPathRule:
 
 @dataclass(frozen=True, slots=True)
 class BroadAllowRule:
-    """A new `allow` rule that lets more than a few addresses or paths skip the login."""
+    """A new `allow` rule that is too broad to be an ordinary exception to the login.
+
+    An ordinary exception names an IP address, a range of addresses or a path, as for an office or a
+    webhook. This rule matches by something else, such as a country, or it matches about every
+    visitor, as `0.0.0.0/0` does.
+    """
 
     rule: AccessRule
 
@@ -125,7 +130,9 @@ def describe_objection(objection: Objection) -> str:  # noqa: C901, PLR0911, PLR
     match objection:
         case PlainObjection.NO_BASELINE:
             # pic stores no reason why it lacks a host's earlier annotations, so the message lists
-            # the possible ones.
+            # the possible ones. In a "return", the host comes back after its removal. In a
+            # "conflict with the dashboard", the annotations would remove or bypass something that
+            # was set in Pangolin's dashboard, such as a password.
             return (
                 "pic has no earlier annotations to compare with, as after a move, a rename, a"
                 " return, a take-over, a conflict with the dashboard or a lost register"

@@ -40,7 +40,7 @@ def find_wish(
     *,
     drops_requirement: bool,
 ) -> Objection | None:
-    """Return a sign that a host should stay protected, apart from `sso`; None if there is none.
+    """Return a sign that a host should stay protected despite `sso: "false"`; else None.
 
     Args:
         planned: The host that would lose its login.
@@ -78,6 +78,8 @@ def _find_foreign_protections(
 ) -> Iterator[Misplaced]:
     """Yield the annotations and policies of other tools that may be meant to keep visitors out."""
     foreign = foreign_annotations.read(source.annotations)
+    # An implied protection has no annotation on the source itself. It is an annotation on a backend
+    # Service, or the default of another controller, such as Pomerium's login for every host.
     every = (*foreign, *lost_annotations.find_implied_protections(source, foreign))
     # Behind Traefik, pic has read the Middlewares, and so knows if they only set headers.
     has_harmless_proxy = virtual_host is not None and not virtual_host.filters

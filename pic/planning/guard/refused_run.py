@@ -1,8 +1,10 @@
-"""Leaves all hosts and DNS records as they are, in a run that is refused for removing them all.
+"""Keeps every host and DNS record as it is when pic refuses a plan that would remove them all.
 
-Such a run still deploys new protection, because the refusal must not stop an owner from blocking a
-host or locking a user out. So this module resets the plan to what is *live*, or deployed, and later
-steps of the guard add the restrictions that the annotations ask for.
+A plan that removes all hosts or all DNS records usually comes from a mistake, such as a wrong
+ingress class, so pic *refuses* the run. The run does not stop at once, though. It still deploys new
+protection, because the refusal must not stop an owner from blocking a host or locking a user out.
+So this module resets the plan to what is *live*, or deployed, and later steps of the guard add the
+restrictions that the annotations ask for.
 """
 
 from dataclasses import replace
@@ -23,9 +25,12 @@ def keep_live_forms(
 ) -> None:
     """Make `builder` declare each live host and DNS record as it is, and nothing else.
 
-    A port is disabled if its Service asks for protection or is switched off. `builder.untouched`
-    gets the names whose entries must not change in the register, the ConfigMaps in which pic
-    remembers each host and DNS record.
+    A host can also be a public TCP or UDP port that a Service asks for, such as `tcp:5432`.
+    Pangolin can neither block a port nor give it a login. So if the Service asks for protection, or
+    no longer wants the port exposed, this function disables the port.
+
+    `builder.untouched` gets the names whose entries must not change in the register, the ConfigMaps
+    in which pic remembers each host and DNS record.
     """
     plan = Plan(resources=tuple(builder.resources.values()))
     register = request.memory.register
@@ -37,6 +42,8 @@ def keep_live_forms(
         request.memory,
         owner_references=request.settings.owner_references,
     ).names
+    # A `withheld` host is one that pic blocks or leaves unpublished while a change of it waits for
+    # an approval, because pic cannot write the protection that the host should have meanwhile.
     all_hosts = {*builder.resources, *builder.withheld, *register.hosts, *hosts.live_ids} - {""}
     for name in all_hosts:
         host = hosts.find_live(name)
@@ -54,6 +61,8 @@ def keep_live_forms(
                 # If someone has renamed the host in Pangolin, the new name stays. Otherwise this
                 # run would publish the old name again.
                 builder.resources[name] = replace(builder.resources[name], keeps_rename=True)
+    # Pi-hole also has other people's records. A marker, which is a comment on a record's line,
+    # shows which stack has made the record.
     records = markers.select_managed_records(request.snapshot.records or (), builder.records)
     builder.records = {
         make_record_id(record): Record(record.host, record.ip, owners=(), kept=True)
@@ -65,9 +74,11 @@ def keep_live_forms(
 def _keep_host(host: HostSubject, builder: PlanBuilder) -> Hold:
     """Return a live host as it is, but blocked if the plan blocks it.
 
-    Later steps add the blocks that annotations ask for. But the planned block may have another
-    cause: a change that waits for an approval, or an address list of the host's ingress controller
-    or Gateway that Pangolin's requests would bypass.
+    Later steps add the blocks that annotations ask for. A block with another cause would be lost,
+    so this function copies it from the plan. For example, pic may block a host while a change of it
+    waits for an approval. pic also blocks a host whose ingress controller or Gateway relies on an
+    address allow list. Such a list sees the tunnel's address for every visitor, and so may admit
+    them all.
     """
     kept = make_live_form_hold(host)
     planned = builder.resources.get(host.id)

@@ -26,7 +26,8 @@ def find_new_names(
     new_names = {}
     closed_sources = set(map(_find_source, closed))
     for host in closed:
-        # A name that the source of another closed host asks for is the new name of that host.
+        # Several hosts may be renamed at once. If blog.example.com is closed too, a name that the
+        # blog's Ingress asks for is probably the blog's new name, so it is no candidate for `host`.
         other_sources = closed_sources - {_find_source(host)}
         candidates = [(name, source) for name, source in waiting if source not in other_sources]
         if host.planned is None:

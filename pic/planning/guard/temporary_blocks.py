@@ -1,10 +1,11 @@
 """Blocks each host that would be public although its sources ask for protection.
 
 Suppose that the Ingress of wiki.example.com names a Secret for its password, and that Secret does
-not exist yet. pic then blocks the host in Pangolin, or does not publish it if it is new. The cause
-does not matter: an annotation may also be misspelt, or a list of rules may be held, which means
-that it waits for a user's approval. A host whose sources (its Ingresses or HTTPRoutes) have rules
-that would together refuse everyone gets the same block.
+not exist yet. pic then blocks the host in Pangolin, or does not publish it if it is new. pic does
+so whenever the protection is missing, for example because an annotation is misspelt, or because a
+new list of rules is *held*. A held change is not deployed until a user approves it. A host also
+gets this block if its sources (its Ingresses or HTTPRoutes) have rules that would together refuse
+everyone.
 
 The code calls such a host `withheld`. The register, where pic keeps an entry for each host between
 runs, stores the access that the host would have without the block. So the block ends with its
@@ -41,7 +42,10 @@ from pic.planning.sources.keys import PASSING, PREFIX, REQUIRE_LOGIN
 
 
 class TemporaryBlocks:
-    """Adds the blocks to `builder`, which has the resources that the run declares after holds."""
+    """Adds the temporary blocks to the resources that a run is about to deploy.
+
+    `builder` has those resources. An earlier step has already taken the held changes out of them.
+    """
 
     def __init__(
         self,
@@ -65,9 +69,10 @@ class TemporaryBlocks:
     def add_blocks(self, hosts: HostSubjects, admitting_nobody: Collection[str]) -> None:
         """Block the hosts that need it, except TCP and UDP ports, which Pangolin cannot block.
 
-        `admitting_nobody` has the hosts whose only login is an email whitelist from which the
-        sources have removed every deployed address. Pangolin cannot store an empty whitelist, so
-        only a block keeps those addresses out.
+        `admitting_nobody` has the hosts whose only login is an email whitelist that would be empty.
+        Say that an Ingress replaces alice@example.com with bob@example.com. Alice must lose her
+        access at once, while Bob's may wait for an approval. Pangolin cannot store an empty
+        whitelist, so only a block keeps Alice out.
         """
         builder = self._builder
         for name, withheld in builder.withheld.items():
@@ -91,7 +96,10 @@ class TemporaryBlocks:
                 self._warn_of_absent_login(resource, _find_subject(hosts, resource.host))
 
     def _warn_of_absent_login(self, resource: Resource, host: HostSubject | None) -> None:
-        """Warn if a host lacks its required login, and is not blocked because it has rules."""
+        """Warn if an unblocked host has `require-login`, but has only rules and no login.
+
+        The rules have spared the host a block, so everyone whom they admit gets in without a login.
+        """
         policy = _predict_unblocked_access(resource, host) if host else resource.policy
         if policy.has_login or policy.certificate or not policy.rules:
             return
@@ -117,9 +125,13 @@ class TemporaryBlocks:
         return resource
 
     def _block_for_empty_whitelist(self, host: HostSubject) -> None:
-        """Block a host with no wanted address on its whitelist, unless it has a lasting block."""
+        """Block a host whose email whitelist would be empty, and warn its source.
+
+        A host that already has a lasting block, such as one from `block-access`, is left alone.
+        """
         builder = self._builder
         if host.id in builder.withheld or not builder.resources[host.id].spec.policy.blocked:
+            # `PASSING` names the annotation for each part of the access, here `whitelist-emails`.
             cause = (
                 f"{PREFIX}{PASSING[Part.EMAILS]} has none of its present addresses any more, and"
                 " the new ones have to wait. Correct or approve what the other warnings name"
@@ -153,21 +165,24 @@ class TemporaryBlocks:
         elif resource.requires_login and not (planned and planned.requires_login):
             self._block_for_dropped_requirement(host, policy)
         is_unsure = requested is not None and not requested.is_complete
-        # A lasting block has returned above, so a block here is the temporary one of the last run,
-        # copied with the host's live form. Withhold the host again, so that the register does not
-        # record that block as lasting. The last run's block also stays if the host would be open
-        # and pic has not read all its sources.
+        # A host with a lasting block never gets to this line. So if the resource is blocked, it has
+        # copied the last run's temporary block from the live host. Withhold the host again, so that
+        # the register does not record that block as lasting. The last run's block also stays if the
+        # host would be open and pic has not read all its sources.
         if resource.spec.policy.blocked or (is_unsure and host.entry.withheld and is_open(policy)):
             self._withhold_host(host)
 
     def _list_other_sources(
         self, host: HostSubject, resource: Resource, *, is_claimed: bool
     ) -> list[tuple[Ingress, IngressOptions]]:
-        """Return the sources that may still protect a kept host, although they do not get it.
+        """Return the further sources whose annotations may ask to protect a kept host.
 
-        An example is an Ingress that has lost its class, but still has `sso`. `is_claimed` says
-        that the host is planned for its owner. Then only the sources whose request for the host was
-        refused are added.
+        pic does not build the host from these sources. An example is an Ingress that has lost its
+        class, but still has `sso`.
+
+        `is_claimed` says that the plan still has the host for the namespace that owns it. The
+        result then has only the sources that ask for the host, and that planning has turned down,
+        for example because of `pic:hostPolicy`.
         """
         if not resource.kept:
             return []
@@ -236,18 +251,25 @@ class TemporaryBlocks:
     ) -> None:
         """Block a host, or leave it unpublished if it is not live.
 
-        `cause` explains the block in the host's held changes, if their approval would end it.
+        If the approval of a held change would end the block, `cause` selects the reason for the
+        block that the message about this change gives. The default says that no approval would.
         """
         builder = self._builder
         if host.id in builder.withheld or not self._request.snapshot.schema.protection:
             return
+        # `host.current` is the existing resource that the run writes to; None if it needs a new
+        # one. Unlike `host.live`, it may be a resource that pic is about to take over.
         access = effective_access.compute_policy_after(builder.resources[host.id], host.current)
         builder.block_host(host, host.id, replace(access, blocked=False))
         withheld = replace(builder.withheld[host.id], cause=cause)
         builder.set_host(host.id, Hold(withheld.resource if host.current else None, withheld))
 
     def _warn_of_missing_protection(self, host: HostSubject, request: ProtectionRequest) -> None:
-        """Warn the host's source of the block, or that the operator's CRD has no field for one."""
+        """Warn a source that its host lacks protection, and say what becomes of the host.
+
+        The host is usually blocked or not published. But pic can also deploy through a Kubernetes
+        operator for Pangolin. If that operator's CRD has no field for a block, the host is public.
+        """
         reason = Reason.PROTECTION_MISSING
         if host.id not in self._builder.withheld:
             if (
@@ -267,7 +289,12 @@ class TemporaryBlocks:
 
 
 def _find_subject(hosts: HostSubjects, name: str) -> HostSubject | None:
-    """Return the subject of a host, whether it is planned or only live; None for a new one."""
+    """Return a host's subject, which joins its register entry, its live form and its planned form.
+
+    The result is None for a host without a history, which means that it has neither an existing
+    resource nor an entry. If such a host lacks the protection that a source asks for, planning has
+    already left it unpublished (`refuse_new_open_host`).
+    """
     if planned := hosts.planned.get(name):
         return hosts.find_with_history(planned)
     return hosts.find_live(name)
@@ -282,6 +309,8 @@ def _has_lasting_block(
     """Say whether a resource has a block other than the temporary one of the last run."""
     if not resource.spec.policy.blocked:
         return False
+    # `is_confirmed` is false if pic's last write of the host to Pangolin may have failed. A
+    # temporary block that this write was to lift may then still be there.
     is_temporary = host.entry.has_temporary_block(is_confirmed=host.is_confirmed)
     if host.is_closed or host.approved.blocked or not is_temporary:
         return True

@@ -1,4 +1,4 @@
-"""Decides which DNS records and resources a stack's marker proves to be its own.
+"""Checks whether the DNS records and resources with this stack's marker really belong to it.
 
 A marker shows which stack made something. It is a comment on a record's line in Pi-hole, or the
 identifier of a resource in Pangolin, and has the id of the stack. Two stacks can have one id, as
@@ -25,9 +25,11 @@ from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 
-# The `doubt` of a record that has this stack's marker, but no entry. pic writes the register before
-# the records. So either register and state were lost, or the record belongs to a stack with the
-# same id and a register elsewhere. Its removal waits for an approval.
+# A live record has a field `doubt`, which says why the record may not be this stack's. Its text is
+# worded to follow "the records that" in a message. `UNPROVEN` is the doubt about a record that has
+# this stack's marker, but no entry. pic writes the register before the records. So either register
+# and state were lost, or the record belongs to a stack with the same id and a register elsewhere.
+# The removal of such a record waits for an approval.
 UNPROVEN = "the register of this stack does not have"
 # How many characters of a stack's id and of its name a marker holds.
 _ID_LENGTH = 8
@@ -57,20 +59,21 @@ def list_records_with_doubts(
     own_record_ids = {
         entry.record for entry in (*entries.values(), *adopted.values()) if not entry.gone
     }
-    # pic sets `gone` in an entry before it deletes the record, and the deletion may fail. The state
-    # shows which records remain. Without the state, a gone entry still proves that the record is
-    # ours, unless another stack has the record.
+    # pic sets `gone` in an entry before it deletes the record, and the deletion may fail. So a live
+    # record with a `gone` entry may still be this stack's, and Pulumi's state shows whether it is.
+    # If pic does not have the state, it takes such a record for one that it has failed to delete,
+    # unless the register of another stack with the same id lists the record.
     if state:
         own_record_ids |= {entry.record for entry in state.records}
     else:
         own_record_ids |= entries.keys() - stacks_with_same_id.keys()
 
     def with_doubt(record: LiveRecord) -> LiveRecord:
-        """Return a record with `doubt` set or cleared, by which registers have the record."""
+        """Return a record with its `doubt`, which is empty if only this stack has the record."""
         name = make_record_id(record)
         other_stack = stacks_with_same_id.get(name)
         if other_stack is None:
-            # Nearly all records are proven, and a copy of each would take time.
+            # Nearly all records have the right `doubt` already, so skipping `replace` saves time.
             doubt = "" if name in own_record_ids else UNPROVEN
             return record if doubt == record.doubt else replace(record, doubt=doubt)
         maker = Maker.UNKNOWN if name in own_record_ids else Maker.OTHER_STACK
@@ -87,10 +90,14 @@ def list_records_with_doubts(
 def find_records_with_same_stack_id(
     registers: Mapping[str, Register], ownership: Ownership, settings: Settings
 ) -> dict[str, str]:
-    """Return the DNS records of the other stacks with this stack's id: the stack's name by record.
+    """Return the DNS records that belong to other stacks with the same id as this stack.
 
-    Only records in this stack's Pi-hole count. The stack in `pic:adoptFrom` is included, because it
-    keeps the records that this stack does not ask for.
+    The result maps the id of each record to the name of the other stack. Only records in this
+    stack's Pi-hole count.
+
+    `pic:adoptFrom` may name a stack whose hosts this stack takes over. That old stack counts as
+    another stack too. It hands over only the records that this stack asks for, so this stack must
+    not delete the rest.
     """
     # A marker has only the first characters of the id.
     short_id = settings.stack_id[:_ID_LENGTH]
@@ -118,8 +125,9 @@ def make_left_record_notices(
 ) -> Iterator[Notice]:
     """Yield notices for the unplanned DNS records that stay because another stack has them too.
 
-    The `doubt` of such a record is the end of the message, and names the other stack. Records whose
-    doubt is `UNPROVEN` are skipped, since no other stack has them. `url` is the Pi-hole's.
+    The message quotes the `doubt` of those records, which begins like "stack prod has too". There
+    is one notice for each other stack. Records whose doubt is `UNPROVEN` are skipped, since no
+    other stack has them. `url` is the Pi-hole's.
     """
     wanted = set(map(make_record_id, planned))
     by_doubt = dict[str, set[str]]()
