@@ -1,5 +1,6 @@
 """Each client of the transport against servers on 127.0.0.1 that answer badly."""
 
+import select
 import socket
 import ssl
 import threading
@@ -21,6 +22,7 @@ from pic.targets.pangolin_api.client import connection as pangolin
 from pic.targets.pihole.client import http as pihole
 from tests.support.http_server import StandInServer
 from tests.support.pihole_fakes import answer
+from tests.support.waiting import until
 from tests.support.wording import says
 
 OK, BUSY = answer(200, {"a": 1}), answer(503, {})
@@ -158,6 +160,20 @@ def test_an_answer_beyond_a_limit_gives_its_connection_back(raw) -> None:
         http.send(pool, policy, http.Request("GET", server.url, {}))
 
     assert pool.connection_from_url(server.url).pool.qsize() == 1
+
+
+def test_a_late_answer_closes_its_connection_although_the_caller_keeps_the_error():
+    policy = http.Policy(replace(PATIENT, total=1e-9), 1000, ("GET",))
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        request = http.Request("GET", f"http://127.0.0.1:{listener.getsockname()[1]}", {})
+        # The traceback holds the reader of the socket, so no garbage collection closes it.
+        with pytest.raises(http.TooLateError) as _kept:
+            http.send(http.make_pool(None), policy, request)
+
+        with listener.accept()[0] as link:
+            waiting = select.poll()
+            waiting.register(link, select.POLLIN)
+            until(lambda: waiting.poll(0) and not link.recv(4096), "the client closes", deadline=20)
 
 
 @pytest.mark.parametrize("first", [BUSY, OK[:-1], b""], ids=["503", "cut", "closed"])

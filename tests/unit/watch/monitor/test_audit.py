@@ -4,6 +4,7 @@ import copy
 import io
 import json
 import sys
+from contextlib import suppress
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -13,6 +14,8 @@ from dev.harness.faults import Fault
 from dev.pangolin_api.profiles import PROFILES, V1_17
 from pic.core.errors import TargetError
 from pic.model.published import DetailLevel
+from pic.targets.pangolin_api.client.connection import KEY
+from pic.targets.pangolin_api.host_reading import IN_FLIGHT
 from pic.watch.runner.run_report import RunReport
 from pic.watch.status import handover
 from tests.support.api import ingress
@@ -243,6 +246,24 @@ def finish_turn(watcher):
     watcher.audit.begin_turn()
     while watcher.audit.is_busy:
         watcher.evaluator.advance_audit()
+
+
+def test_a_turn_goes_on_with_a_key_that_has_replaced_the_old_one(stack):
+    watcher = watching(stack, *many(IN_FLIGHT + 1, KINDS[:1]))
+    watcher.audit.begin_turn()
+    watcher.evaluator.advance_audit()
+    assert watcher.audit.is_busy
+    keys = stack.server.store.keys
+    name, _, secret = stack.server.key.partition(".")
+    keys["next"] = keys.pop(name)
+    watcher.evaluator.environment = {**stack.environment, KEY: f"next.{secret}"}
+
+    watcher.audit.reconnect()
+    with suppress(TargetError):
+        watcher.evaluator.advance_audit()
+
+    assert [reading.problem for reading in watcher.audit.recent.values() if reading.problem] == []
+    assert len(watcher.audit.recent) == IN_FLIGHT + 1
 
 
 def move_path(stack, path="/old", host=HOST):

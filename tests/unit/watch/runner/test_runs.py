@@ -104,13 +104,17 @@ def test_a_run_that_takes_too_long_is_stopped(tmp_path: Path) -> None:
     with runs(STOPS, tmp_path / "pid") as watched:
         watched.runs.start(0.0)
         pid = pid_in(tmp_path / "pid")
-        early = watched.runs.poll(99.0)
-        late = watched.runs.poll(100.0)
-        watched.runs.stop(101.0, "once is enough")
-        report = watched.report(102.0)
+        try:
+            early = watched.runs.poll(99.0)
+            late = watched.runs.poll(100.0)
+            watched.runs.stop(101.0, "once is enough")
+            report = watched.report(102.0)
+            has_ended = is_gone(pid)
+        finally:
+            end(pid)
 
     assert (early, late) == ((None, 100.0), (None, 110.0))
-    assert (report.exit_code, is_gone(pid)) == (5, True)
+    assert (report.exit_code, has_ended) == (5, True)
     assert [level for level, _ in watched.lines] == [logs.WARN]
     assert says(watched.lines[0][1], 100)
 

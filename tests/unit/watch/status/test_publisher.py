@@ -86,9 +86,13 @@ def test_a_status_that_was_stopped_is_still_due(press):
     press.publisher.command = [sys.executable, "-I", "-S", "-c", "import signal; signal.pause()"]
     press.publisher.record_run_end("")
     press.publisher.publish_if_due(0)
+    child = press.publisher._child  # noqa: SLF001 - to end it in any case
 
-    press.publisher.stop()
-    assert press.ended.acquire(timeout=60)
+    try:
+        press.publisher.stop()
+        assert press.ended.acquire(blocking=False)
+    finally:
+        child.terminate()
     press.publisher.command = [sys.executable, "-I", "-S", "-c", SCRIPT]
 
     assert (press.publish(0), press.lines) == (NEVER, ["-"])
