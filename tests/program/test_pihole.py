@@ -5,9 +5,23 @@ from collections.abc import Iterator
 import pytest
 
 from dev.pihole import PiHole
+from pic.backend import processes
+from pic.backend.state import StackState, StateRecord
 from pic.cluster.listing import NETWORKING
+from pic.model.names import STACK_LABEL
+from pic.model.register import RecordEntry
 from pic.model.resource_types import RECORD_TYPE
-from tests.support.api import CLUSTER, STACK_ID, Answer, Api, fill_cluster, ingress
+from tests.support import memories
+from tests.support.api import (
+    CLUSTER,
+    REGISTER,
+    STACK_ID,
+    Answer,
+    Api,
+    config_maps_of,
+    fill_cluster,
+    ingress,
+)
 from tests.support.engine import ProgramRun
 from tests.support.pihole_cluster import MARKER, remember
 from tests.support.programs import RunProgram, StateEngine
@@ -212,3 +226,55 @@ def test_a_release_that_cannot_read_pihole_deletes_nothing(api: Api, up: RunProg
     registered = up(PIC_RELEASE="1", PIHOLE_PASSWORD="wrong")  # noqa: S106
 
     assert "pic destroy --give-up pihole" in str(registered.error)
+
+
+def make_register(stack, *hosts):
+    """Return the ConfigMaps of a stack that has our id, and a record for each host."""
+    entries = [RecordEntry(f"{host}/A", IP, "prod") for host in hosts]
+    config_maps = config_maps_of(memories.register(records=entries, cluster_id=CLUSTER))
+    for config_map in config_maps:
+        config_map["metadata"]["labels"][STACK_LABEL] = f"pic.{stack}"
+    return config_maps
+
+
+def test_a_release_is_refused_only_if_a_stack_with_the_same_id_shares_a_record(api, up):
+    api.set_objects(REGISTER, *make_register("prod", A), *make_register("twin", B))
+    assert up(PIC_RELEASE="1").error is None
+
+    api.set_objects(REGISTER, *make_register("prod", A, B), *make_register("twin", B))
+    registered = up(PIC_RELEASE="1")
+
+    assert says(str(registered.error), "twin", "pic:stackId", f"{B}/A", "pic destroy")
+    assert registered.order == []
+
+
+@pytest.mark.slow
+def test_a_rejected_password_ends_a_run_only_if_its_refresh_would_fail_at_a_record(
+    api, up, state_engine, tmp_path, monkeypatch
+):
+    serve_ingress(api, A)
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "Pulumi.yaml").write_text("name: pic\noptions: {refresh: always}\n")
+    wrong = {"PIHOLE_PASSWORD": "wrong"}
+    assert A in up(**wrong).names
+
+    records = {f"{A}/A": StateRecord(f"urn:pulumi:prod::pic::{RECORD_TYPE}::{A}/A", A, IP)}
+    monkeypatch.setattr(state_engine, "find_state", lambda: StackState(records=records))
+    registered = up(**wrong)
+
+    assert registered.order == []
+    assert says(registered.error, "PIHOLE_PASSWORD")
+    assert A in up(**wrong, PULUMI_OPTION_REFRESH="false").names
+
+
+@pytest.mark.slow
+def test_a_preview_names_the_pihole_that_it_has_not_read(api, up, monkeypatch):
+    serve_ingress(api, A)
+    monkeypatch.setattr(processes, "read_cli_arguments", lambda: ("preview",))
+
+    registered = up(preview=True, PIHOLE_PASSWORD="wrong")  # noqa: S106
+
+    assert registered.error is None
+    # One is about the target as a whole, and the other is the notice of the plan.
+    assert [level for level, _ in registered.log] == ["WARNING", "WARNING"]
+    assert says([text for _, text in registered.log], "PIHOLE_PASSWORD")

@@ -6,9 +6,11 @@ from importlib.metadata import version
 from pathlib import Path
 from typing import Any
 
+import pulumi
 import pytest
 
 from pic.cluster.listing import IDENTITY
+from pic.core.errors import RefusedError
 from pic.core.version import installed_version
 from pic.engine import program
 from pic.engine.outcome.events import UNREGISTERED
@@ -20,6 +22,7 @@ from pic.run import fingerprint
 from pic.settings.parse import Settings
 from tests.support import engine
 from tests.support.api import CLUSTER, REGISTER, STACK_ID, Api, fill_cluster, ingress, live_object
+from tests.support.deployed import make_state, wanted
 from tests.support.engine import HOOKS, Faults, ProgramRun
 from tests.support.programs import BOUND, RunProgram, StateEngine
 from tests.support.wording import says
@@ -339,6 +342,20 @@ def test_a_preview_and_a_real_run_register_the_same_resources(api: Api, run: Run
     assert run(preview=True).resources == run().resources
 
 
+def test_a_run_without_a_refresh_names_the_deleted_host_that_it_will_not_create(
+    api, run, state_engine, monkeypatch
+):
+    fill_cluster(api, [ingress("web", A, B)])
+    monkeypatch.setattr(state_engine, "find_state", lambda: make_state(wanted(A)))
+
+    refreshed, skipped = run(), run(PULUMI_OPTION_REFRESH="false")
+
+    assert (refreshed.error, skipped.error) == (None, None)
+    added = [text for level, text in skipped.log if (level, text) not in refreshed.log]
+    assert says(added, A, "--refresh=false")
+    assert B not in added[0]
+
+
 # Release, and the digest.
 
 
@@ -382,6 +399,28 @@ def test_a_release_declares_only_what_fails_an_update_and_reads_no_source(
     assert registered.hooks == [*HOOKS, "pic:release"]
     # A destroy must not delete a register that it may not list.
     assert [request.path.partition("?")[0] for request in api.requests] == [IDENTITY, REGISTER]
+
+
+def test_an_update_with_the_variable_of_a_release_fails_even_past_its_hook(run, monkeypatch):
+    refusals = []
+
+    class Created(pulumi.CustomResource):
+        """Calls the hooks of a creation and goes on, as `pulumi up --continue-on-error` does."""
+
+        def __init__(self, token, name, inputs, options):
+            for hook in options.hooks.before_create:
+                try:
+                    hook.callback(None)
+                except RefusedError as error:
+                    refusals.append(str(error))
+            super().__init__(token, name, inputs, options)
+
+    monkeypatch.setattr(pulumi, "CustomResource", Created)
+
+    registered = run(PIC_RELEASE="1")
+
+    assert refusals == [program.ONLY_DESTROY]
+    assert says(registered.error, "PIC_RELEASE", "pulumi destroy")
 
 
 def test_a_release_on_another_cluster_is_refused(run: RunProgram) -> None:

@@ -7,17 +7,22 @@ from pathlib import Path
 import pytest
 
 from pic.backend.state import StackState, StateRecord
+from pic.cluster import listing
 from pic.core.errors import PiholeError, RefusedError, SettingsError, TargetError
 from pic.engine.drive import driver
 from pic.engine.outcome.events import Outcome
+from pic.model.access_control.access import NO_ACCESS
 from pic.model.read_failures import UnresponsiveTarget
 from pic.model.register import RecordEntry, choose_bucket
 from pic.model.resource_types import RECORD_TYPE
+from pic.model.writes import Writes
 from pic.run.run_context import RunContext
 from pic.settings.parse import TargetName
+from pic.snapshot import failures
 from tests.support import engine as mocks
 from tests.support import memories
-from tests.support.deployed import STACK, A, make_state, wanted
+from tests.support.api import REGISTER, Answer, serving
+from tests.support.deployed import CLUSTER, STACK, A, make_state, wanted
 from tests.support.driving import FAILED_OUTCOME, context_to_destroy, ignore
 from tests.support.fake_cli import CliAnswer, FakeCli, empty_program, error_of, make_engine
 from tests.support.fakes import FakeEngine
@@ -83,6 +88,27 @@ def test_the_register_goes_last_and_only_after_all_else(
     driver.destroy(engine, registered(), ignore)
 
     assert engine.passes == passes
+
+
+@pytest.mark.parametrize(
+    ("outcomes", "left"), [([], {}), ([FAILED_OUTCOME], {STACK: [A]})], ids=["whole", "failed"]
+)
+def test_a_destroy_deletes_the_record_of_writes_or_adds_its_failures(tmp_path, outcomes, left):
+    context, writes = registered(), Writes({A: NO_ACCESS})
+    snapshot = replace(context.snapshot, writes={STACK: writes})
+    name = f"pic-prod-{failures.BUCKET}"
+    with serving() as api:
+        identity = {"kind": "Namespace", "metadata": {"uid": CLUSTER}}
+        api.set_answers(listing.IDENTITY, Answer(identity))
+        api.notes[f"{REGISTER}/{name}"] = failures.build_config_map(name, STACK, {}, writes)
+        environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
+        transport = listing.connect(context.settings, environment)
+        context = replace(context, snapshot=snapshot, transport=transport)
+
+        driver.destroy(Recording(tmp_path, {}, HOSTS, *outcomes), context, ignore)
+
+    noted = failures.read(api.notes.values())
+    assert {stack: list(reasons) for stack, reasons in noted.items()} == left
 
 
 def test_a_lost_register_with_records_of_an_unlisted_target_stays(tmp_path: Path) -> None:

@@ -75,6 +75,15 @@ def test_what_is_forgotten_leaves_the_state_and_no_file() -> None:
     assert not Path(words[3]).exists()
 
 
+def test_taints_are_removed_without_a_question():
+    cli = FakeCli(CliAnswer(), CliAnswer(err="error: no access", code=255))
+
+    make_engine(cli).untaint(["urn:a", "urn:b"])
+
+    assert cli.command_lines == ["state untaint --yes urn:a urn:b --stack prod"]
+    assert error_of(lambda: make_engine(cli).untaint(["urn:a"])) == (EngineError, "no access")
+
+
 def test_prefetched_outputs_are_used_once() -> None:
     cli = FakeCli(exporting("abc"), exporting("def"))
     engine = make_engine(cli)
