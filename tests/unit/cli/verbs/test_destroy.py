@@ -17,6 +17,7 @@ from tests.support.api import (
     CLUSTER,
     REGISTER,
     STACK_ID,
+    Answer,
     Api,
     config_maps_of,
     fill_cluster,
@@ -104,3 +105,20 @@ def test_a_script_gets_the_dns_records_with_the_digest(capsys: Capture, engine: 
     assert (code, engine.log) == (3, [])
     assert says(err, HOST, RECORD, "pic destroy --acknowledge")
     assert (FOREIGN in err, "--yes" in err) == (False, False)
+
+
+@pytest.mark.usefixtures("engine")
+@pytest.mark.parametrize("status", [200, 404, 403])
+def test_the_published_status_goes_with_the_stack_and_never_fails_the_run(capsys, api, status):
+    published = f"{REGISTER}/pic-prod-status"
+    api.set_answers(published, Answer({}, status))
+
+    def list_methods():
+        return [request.method for request in api.requests if request.path == published]
+
+    (digest,) = re.findall(r"--acknowledge (\w+)", run_pic(capsys, "destroy")[2])
+    assert list_methods() == []
+
+    code, _, _ = run_pic(capsys, "destroy", "--acknowledge", digest)
+
+    assert (code, list_methods()) == (0, ["DELETE"])
