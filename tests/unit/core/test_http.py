@@ -173,7 +173,7 @@ def test_a_late_answer_closes_its_connection_although_the_caller_keeps_the_error
         with listener.accept()[0] as link:
             waiting = select.poll()
             waiting.register(link, select.POLLIN)
-            until(lambda: waiting.poll(0) and not link.recv(4096), "the client closes", deadline=20)
+            until(lambda: waiting.poll(0) and not link.recv(4096), "the client closes")
 
 
 @pytest.mark.parametrize("first", [BUSY, OK[:-1], b""], ids=["503", "cut", "closed"])

@@ -23,7 +23,7 @@ def test_another_thread_ends_a_wait(ask, stops):
             ask(wakeup)
 
             assert wakeup.stop_requested == stops
-            until(lambda: not loop.is_alive(), "the wait has ended", deadline=20)
+            until(lambda: not loop.is_alive(), "the wait has ended")
         finally:
             os.write(wakeup._writer, b"\0")  # noqa: SLF001 - ends the thread in any case
             loop.join()
