@@ -36,6 +36,8 @@ DIFFERS, IN_SYNC = (
 
 # The loop reports that the only watcher leads.
 LEADS = ("leading", True)
+# Far more often than one round reads the clock.
+MOST_READINGS = 1_000
 
 
 class ScriptedWakeup(Wakeup):
@@ -45,11 +47,19 @@ class ScriptedWakeup(Wakeup):
         self.script: list[Callable[[], object]] = []
         self.now = 100.0
         self.waits: list[float] = []
+        self._readings = 0
+
+    def read_clock(self) -> float:
+        """Return the time. A loop that spins never reaches the step that stops it, so fail here."""
+        self._readings += 1
+        assert self._readings < MOST_READINGS, "the loop neither gets on nor waits"
+        return self.now
 
     def wake(self) -> None:
         """Do nothing: no thread waits."""
 
     def wait(self, seconds: float) -> None:
+        self._readings = 0
         self.waits.append(seconds)
         self.now += max(seconds, 0.0)
         self.script.pop(0)()
@@ -174,7 +184,7 @@ class Stage:
             health=LoggingHealth(self.events),
             wakeup=self.wakeup,
             log=lambda _, message, **_fields: self.lines.append(message),
-            clock=lambda: self.wakeup.now,
+            clock=self.wakeup.read_clock,
             settings_changed=self.settings_changed,
         )
 

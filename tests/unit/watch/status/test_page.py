@@ -2,8 +2,9 @@
 
 import os
 import sys
+import threading
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from pic.watch.status import page
@@ -52,6 +53,18 @@ def made(maker: PageMaker) -> tuple[int, str]:
     answer = maker.serve_page()
     body = answer.body
     return answer.status, body.read_text() if isinstance(body, Path) else body.decode()
+
+
+def test_a_command_that_cannot_start_lets_the_reader_go_and_is_a_failure(tmp_path):
+    started = threading.Event()
+
+    with making(FAILS) as (maker, _):
+        maker.command = lambda _: [str(tmp_path / "missing")]
+        with suppress(FileNotFoundError):
+            maker._write_page(started)  # noqa: SLF001 - serve_page would wait without a deadline
+
+        assert started.is_set(), "the reader still waits, and holds the lock"
+        assert maker.serve_page().status == 500
 
 
 def test_a_reader_waits_for_the_page_and_gets_it(tmp_path: Path) -> None:

@@ -33,6 +33,8 @@ class Press:
     def publish(self, now):
         """Wait for the process that is due now, and return when the next is due."""
         assert self.publisher.publish_if_due(now) == NEVER
+        # NEVER is also the answer if nothing is due.
+        assert self.publisher._child, "no status is being published"  # noqa: SLF001
         assert self.ended.acquire(timeout=60)
         return self.publisher.publish_if_due(now)
 
