@@ -117,12 +117,26 @@ def test_an_object_that_goes_soon_is_not_named():
     assert looks(Cluster(GOING, GONE), 2) == ([[], []], 0)
 
 
+class InlineLoop(asyncio.SelectorEventLoop):
+    """An event loop without threads, so that a test can count its turns and need not wait."""
+
+    def run_in_executor(self, _executor, func, *args):
+        done = self.create_future()
+        done.set_result(func(*args))
+        return done
+
+
 def test_the_looks_go_on_by_themselves(monkeypatch):
     monkeypatch.setattr(finalizers, "PAUSE_SECONDS", 0)
+    lines = []
 
-    async def told():
-        lines = asyncio.Queue()
-        finalizers.start_polling_deletions(Cluster(body(), GOING), [OLD], lines.put_nowait)
-        return await asyncio.wait_for(lines.get(), 60)
+    async def poll():
+        finalizers.start_polling_deletions(Cluster(body(), GOING), [OLD], lines.append)
+        # Three looks take two turns each.
+        for _ in range(50):
+            await asyncio.sleep(0)
 
-    assert FINALIZER in asyncio.run(told())
+    with asyncio.Runner(loop_factory=InlineLoop) as runner:
+        runner.run(poll())
+
+    assert [FINALIZER in line for line in lines] == [True]

@@ -1,6 +1,6 @@
 """Removals share their looks, and none is believed without one."""
 
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from threading import Barrier
 from types import SimpleNamespace
 
@@ -23,6 +23,32 @@ def filled(server: Pangolin, client: Client) -> list[int]:
 
 def reads(server: Pangolin) -> int:
     return sum(entry.method == "GET" for entry in server.log)
+
+
+class Answered(Future):
+    """Fails where a future would wait: a single thread has no other one to answer it."""
+
+    def result(self, timeout=None):
+        assert self.done(), "the removal would wait for ever"
+        return super().result(timeout)
+
+
+def test_a_single_removal_looks_itself_and_waits_for_no_other(monkeypatch):
+    monkeypatch.setattr("pic.targets.pangolin_api.client.removing.Future", Answered)
+    resources, looks = {1, 2}, []
+
+    def exists(resource):
+        looks.append(resource)
+        return resource in resources
+
+    client = SimpleNamespace(
+        delete_resource=lambda resource, _: resources.remove(resource),
+        reader=SimpleNamespace(has_resource=exists),
+    )
+
+    Removals(client).remove_resource(1)
+
+    assert (resources, looks) == ({2}, [1])
 
 
 def test_many_removals_share_a_few_looks() -> None:

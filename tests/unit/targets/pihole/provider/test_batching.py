@@ -227,6 +227,7 @@ def test_closing_finishes_the_current_batch_and_refuses_the_rest() -> None:
         await asyncio.sleep(0)
         pihole.gate.set()
         await closing
+        assert (first.done(), second.done()) == (True, True)
         return await together(first, second, batcher.apply_edit(put("c.lan")))  # type: ignore[arg-type]
 
     first, second, third = outcomes(with_batcher(pihole, act))
@@ -244,6 +245,7 @@ def test_closing_before_a_batch_starts_sends_nothing() -> None:
         await asyncio.sleep(0)
         await asyncio.sleep(0)
         await batcher.close()
+        assert first.done()
         return await together(first)  # type: ignore[arg-type]
 
     assert says(outcomes(with_batcher(pihole, act, Window(quiet=0.01, idle=60))))
