@@ -1,15 +1,18 @@
 """Tests when an open connection to the API server is given up."""
 
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import replace
 from http.server import BaseHTTPRequestHandler
+
+import pytest
 
 from pic.cluster import endpoint
 from pic.cluster.connection import ApiTransport, Credentials, StatusError
 from pic.cluster.endpoint import ServerAccess
+from pic.core.errors import ClusterError
 from tests.support.api import SHORT_TIMEOUTS
 from tests.support.identities import Whoami, make_certificates, serving
-from tests.support.waiting import until
+from tests.support.waiting import DEADLINE, until
 
 
 class EndlessWatch(BaseHTTPRequestHandler):
@@ -61,3 +64,17 @@ def test_a_rejected_client_certificate_gives_way_to_the_renewed_one(tmp_path):
                 transport.get("/whoami")
 
     assert server.seen == [["cn=alice"], ["cn=alice"], ["cn=bob"]]
+
+
+def test_a_stopped_stream_does_not_wait_for_its_next_line():
+    with serving(EndlessWatch) as server:
+        access = ServerAccess(f"http://127.0.0.1:{server.server_port}")
+        transport = connect(access, access)
+        with transport.pool, closing(transport.open_stream("/watch", DEADLINE)) as stream:
+            events = iter(stream)
+            assert next(events) == {}
+
+            stream.stop()
+
+            with pytest.raises(ClusterError, match="IncompleteRead"):
+                next(events)

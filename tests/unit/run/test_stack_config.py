@@ -161,3 +161,17 @@ def test_either_variable_has_the_password(variable: str) -> None:
 
     expected = pihole_settings("http://pi.hole", tunnel_namespaces=(".",))
     assert config.settings == expected
+
+
+def test_a_deployment_refuses_a_setting_that_pulumi_does_not_pass_on(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "stacks").mkdir()
+    file = tmp_path / "stacks" / "Pulumi.prod.yaml"
+    values = {"clusterId": "c1", "stackId": "0a0a0a0a"}
+    file.write_text("config:\n  pic:defaultLogin: true\n")
+    assert stack_config.load_for_deployment(values, "prod", {}).settings.cluster_id == "c1"
+
+    file.write_text("config: {}\npic:defaultLogin: true\n")
+
+    with pytest.raises(SettingsError, match="pic:defaultLogin"):
+        stack_config.load_for_deployment(values, "prod", {})
