@@ -8,7 +8,7 @@ from tests.histories import dashboard, objects
 from tests.histories.luck import Luck
 from tests.histories.steps import Fail, Kill
 from tests.support.facts import mentions
-from tests.support.rebuilding import WAYS, digest, host, new_lab
+from tests.support.rebuilding import NEW_CLUSTER, WAYS, digest, host, new_lab
 
 A = host("a")
 OFFICE = "allow cidr 10.0.0.0/8, deny cidr 0.0.0.0/0, deny cidr ::/0"
@@ -427,3 +427,25 @@ def test_a_login_for_some_paths_is_too_little_for_a_source_that_asks_for_all(lab
     run = deploy(lab, sso="true", rules="allow cidr 10.0.0.0/8")
 
     assert (run.held, observe(lab)) == ({A: {"weakened"}}, "blocked")
+
+
+@pytest.mark.parametrize("trouble", ["kill", "lost state", "new cluster"])
+def test_the_job_fails_for_a_mistaken_block_after_trouble_too(lab, trouble):
+    deploy(lab)
+    lab.expose("a", sso_role="Ops")
+    if trouble == "kill":
+        lab.server.luck = Luck(Kill(0, of="write"))
+    assert lab.up("--check-protection").code == (None if trouble == "kill" else 6)
+    lab.server.luck = Luck()
+    if trouble == "lost state":
+        lab.site.lose_state("prod")
+    elif trouble == "new cluster":
+        lab.rebuild(NEW_CLUSTER)
+        lab.expose("c", namespace="blue")
+        lab.expose("a", sso_role="Ops")
+
+    run = lab.up("--check-protection")
+
+    assert (run.code, observe(lab)) == (6, "blocked")
+    assert mentions(run.err.partition("the check of protections")[2], A, "blocked", "sso-role ")
+    assert "no protection missing" not in run.out

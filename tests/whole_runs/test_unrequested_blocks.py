@@ -3,8 +3,6 @@
 import pytest
 
 from tests.histories import objects
-from tests.histories.luck import Luck
-from tests.histories.steps import Kill
 from tests.support.facts import mentions
 from tests.support.narrowing import (
     HOST,
@@ -14,7 +12,7 @@ from tests.support.narrowing import (
     UNRELATED_MISTAKE,
     new_host,
 )
-from tests.support.rebuilding import NEW_CLUSTER, WAYS
+from tests.support.rebuilding import WAYS
 
 ROLE, TYPO = {"sso_roles": "Ops"}, {"sso_role": "Ops"}
 BLOCK, UNBLOCK = {"block_access": "true"}, {"block_access": "false"}
@@ -126,25 +124,6 @@ def test_a_closed_host_fails_the_job_only_when_it_returns_with_a_mistake(host):
 
 
 @slow
-@pytest.mark.parametrize("trouble", ["kill", "lost state", "new cluster"])
-def test_the_failure_outlives_trouble(host, trouble):
-    host.deploy()
-    host.apply(**TYPO)
-    if trouble == "kill":
-        host.server.luck = Luck(Kill(0, of="write"))
-    assert host.run_job().code == (None if trouble == "kill" else 6)
-    host.server.luck = Luck()
-    if trouble == "lost state":
-        host.site.lose_state("prod")
-    elif trouble == "new cluster":
-        host.lab.rebuild(NEW_CLUSTER)
-        host.lab.expose("c", namespace="blue")
-        host.apply(**TYPO)
-
-    assert_outage(host, host.run_job(), "sso-role ")
-
-
-@slow
 @pytest.mark.parametrize("flags", [[], ["--allow-held"]])
 def test_the_hold_of_another_host_hides_no_block(host, flags):
     host.lab.expose("b", **ROLE)
@@ -185,6 +164,17 @@ def test_a_hold_that_blocks_its_host_keeps_its_code(host):
 
     assert (edit_and_run_job(host, old, new).code, host.door.blocked) == (8, True)
     assert host.run_job("--allow-held").code == 0
+
+
+def test_a_held_change_explains_a_block_even_beside_a_mistake(host):
+    host.deploy(**BLOCK, **OFFICE_ONLY)
+    host.apply(**OFFICE_ONLY)
+    host.apply_sibling(rules="allow path /admin/*")
+
+    run = host.run_job()
+
+    assert (run.code, host.door.blocked) == (8, True)
+    assert "RuleConflict" in run.out + run.err
 
 
 @slow
