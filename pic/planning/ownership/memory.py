@@ -496,6 +496,7 @@ def _make_renamed_entry(old: HostEntry, host: str) -> HostEntry:
         closed=old.closed,
         reopened=old.reopened,
         requires_login=old.requires_login,
+        opened_behind_block=old.opened_behind_block,
     )
 
 
