@@ -118,7 +118,7 @@ def test_beside_another_program_a_subfolder_is_proposed(file, flags, read_refusa
 
 
 def test_a_program_that_calls_pic_gets_as_far_as_the_cluster(top):
-    write_files({"__main__.py": "from pic.program import run\n"})
+    write_files({"__main__.py": "from pic.engine.program import run\n"})
 
     assert main(["init", *SCHEDULE], {"HOME": str(top)}) == 5
 

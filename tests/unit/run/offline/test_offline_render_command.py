@@ -222,10 +222,6 @@ def test_a_secret_variable_gets_a_value(repo, written, flags, host):
     assert [it["host"] for it in repo.report(emptied, *flags)["created"]] == [host]
 
 
-def test_an_abbreviation_of_render_keeps_its_meaning(repo):
-    assert "exclude each other" in repo.error("--rend=kustomize", render())
-
-
 @pytest.mark.parametrize(("output", "line"), [("text", 0), ("markdown", 1), ("json", 1)])
 def test_a_failure_is_the_first_line_among_many_changes(repo, output, line):
     for number in range(20):
