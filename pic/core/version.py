@@ -8,14 +8,14 @@ from functools import cache
 from pathlib import Path
 
 # The image and the pipelines run pic without installing it, so no metadata can say this.
-RELEASE = "0.10.0"
+RELEASE = "0.11.0"
 _PACKAGE = Path(__file__).parents[1]
 _STAGES = {"a": "alpha", "b": "beta", "rc": "rc"}
 
 
 @cache
 def installed_version(package: Path = _PACKAGE) -> str:
-    """Return a version such as `0.10.0+1f3a9c2e`, which is the same wherever one commit runs."""
+    """Return a version such as `0.11.0+1f3a9c2e`, which is the same wherever one commit runs."""
     digest = hashlib.sha256()
     for name in sorted(_list_sources(package)):
         with open(f"{package}/{name}", "rb", buffering=0) as file:  # noqa: PTH123 - it is faster
