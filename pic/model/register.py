@@ -25,6 +25,9 @@ from pic.model.notices import Ref, make_digest
 from pic.model.ports import HostOrPort
 from pic.model.published import Known
 
+# Raise this number when a release stores what the one before would lose or misread, and add a
+# migration to `pic.snapshot.register`. Buckets of the formats 1 to 11 have no number.
+FORMAT = 12
 BUCKETS = "0123456789abcdef"
 # Stands in place of a digit for the ConfigMap of `Register.known`.
 ORGANISATION = "org"
@@ -450,12 +453,15 @@ class Bucket:
         stack_id: `pic:stackId` of the stack that wrote it; empty if that stack had none.
         serial: Rises with each write.
         pihole: The URL of the Pi-hole that has its records; empty if it is unknown.
+        format: `FORMAT`, since older buckets are migrated when they are read. It is higher if a
+            later release has written the bucket.
     """
 
     stack_id: str = ""
     cluster_id: str = ""
     serial: int = 0
     pihole: str = ""
+    format: int = FORMAT
 
 
 class RegisterStatus(StrEnum):

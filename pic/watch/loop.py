@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from enum import Enum
 
 from pic.core import logs, wording
-from pic.core.errors import ClusterError, TargetError
+from pic.core.errors import ClusterError, RefusedError, TargetError
 from pic.core.json_values import as_str
 from pic.core.logs import Log
 from pic.model.plan import Plan
@@ -374,7 +374,7 @@ class Loop:
             is_current = self._may_read
             read_targets = is_current and (is_resync or not has_lists)
             evaluation, plan = self.evaluator.evaluate(read_targets=read_targets)
-        except ClusterError as error:
+        except (ClusterError, RefusedError) as error:
             self._log_problem(str(error))
             self.state = schedule.with_failed_evaluation(self.state, now, self.intervals)
             return

@@ -237,6 +237,17 @@ def make_register(stack, *hosts):
     return config_maps
 
 
+@pytest.mark.parametrize("variables", [{}, {"PIC_RELEASE": "1"}], ids=["up", "destroy"])
+def test_a_register_of_a_later_release_is_neither_updated_nor_destroyed(api, up, variables):
+    buckets = make_register("prod", A)
+    buckets[0]["data"]["_bucket"] = '{"format":13}'
+    api.set_objects(REGISTER, *buckets)
+
+    registered = up(**variables)
+
+    assert ("format 13" in str(registered.error), registered.order) == (True, [])
+
+
 def test_a_release_is_refused_only_if_a_stack_with_the_same_id_shares_a_record(api, up):
     api.set_objects(REGISTER, *make_register("prod", A), *make_register("twin", B))
     assert up(PIC_RELEASE="1").error is None

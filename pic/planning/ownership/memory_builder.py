@@ -27,6 +27,7 @@ from pic.model.register import (
 from pic.model.snapshot import Snapshot
 from pic.model.stored_marks import sort_marks
 from pic.model.writes import NO_WRITES
+from pic.planning.ownership.later_format import check_format
 from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.member_ids import MemberIndex
 from pic.planning.ownership.memory import (
@@ -43,7 +44,11 @@ from pic.settings.parse import Settings
 
 
 def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memory:
-    """Return the `Memory` of a run, from the registers and the state in its snapshot."""
+    """Return the `Memory` of a run, from the registers and the state in its snapshot.
+
+    Raises:
+        RefusedError: A later release has written a register that the run would take entries from.
+    """
     registers = snapshot.registers
     register = _with_awaited_entries(
         _find_stored_register(registers, ownership.stack, settings), snapshot
@@ -52,6 +57,7 @@ def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings
         _with_awaited_entries(snapshot.state.carried, snapshot) if snapshot.state else NO_REGISTER
     )
     adopted = (registers or {}).get(ownership.earlier)
+    check_format(register, carried, adopted)
     own_lives = (
         live
         for live in snapshot.live

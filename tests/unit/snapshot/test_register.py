@@ -10,6 +10,7 @@ from pic.core.json_values import Raw
 from pic.model.names import BUCKET_LABEL, STACK_LABEL, make_object_name
 from pic.model.published import Known
 from pic.model.register import (
+    FORMAT,
     ORGANISATION,
     Bucket,
     GoneBy,
@@ -110,7 +111,7 @@ def test_each_host_is_one_readable_line_and_its_usual_name_is_left_out() -> None
 
     assert register.serialise_buckets(usual) == {
         DIGIT: {
-            "_bucket": '{"stack":"0a0a0a0a","cluster":"cluster-1","serial":1}',
+            "_bucket": '{"format":12,"stack":"0a0a0a0a","cluster":"cluster-1","serial":1}',
             A: (
                 '{"namespace":"prod","source":"Ingress/web","tunnel":"prod/default",'
                 '"since":"2025-01-01T00:00:00Z","serial":1,'
@@ -122,10 +123,10 @@ def test_each_host_is_one_readable_line_and_its_usual_name_is_left_out() -> None
     assert json.loads(line)["name"] == "by-hand"
 
 
-def test_a_host_in_a_bucket_without_a_head_is_written_with_an_empty_head() -> None:
+def test_a_host_in_a_bucket_without_a_head_is_written_with_only_the_format() -> None:
     content = Register(READ, {A: entry(A)})
 
-    assert register.serialise_buckets(content)[DIGIT]["_bucket"] == "{}"
+    assert register.serialise_buckets(content)[DIGIT]["_bucket"] == '{"format":12}'
     assert register.read(config_maps(content))["pic.prod"].buckets == {DIGIT: Bucket()}
 
 
@@ -196,3 +197,49 @@ def test_each_stack_has_its_own_register() -> None:
     read = register.read([*config_maps(ours), *config_maps(theirs, "pic.test")])
 
     assert read == {"pic.prod": ours, "pic.test": theirs}
+
+
+def read_bucket(head, values):
+    data = {"_bucket": json.dumps(head)} | {host: json.dumps(it) for host, it in values.items()}
+    return register.read([config_map(data)])["pic.prod"]
+
+
+FORMER = {"part": "roles", "old": ["Ops"], "new": "Admins", "id": "3"}
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ({"formerMembers": {"roles": ["Ops"]}}, {"formerNames": [FORMER | {"id": ""}]}),
+        ({"formerNames": [FORMER | {"retired": False}]}, {"formerNames": [FORMER]}),
+        ({"formerNames": [FORMER | {"retired": True}], "formerMembers": {"roles": ["Ops"]}}, {}),
+        (
+            {"proxy": {"address": "edge/proxy", "logins": ["door"]}},
+            {"proxy": {"address": "edge/proxy", "logins": ["door"], "protected": "*"}},
+        ),
+    ],
+    ids=["former lists", "former name", "retired name", "logins without hashes"],
+)
+def test_an_entry_of_a_bucket_without_a_number_is_migrated(old, new) -> None:
+    usual = {"namespace": "prod", "access": {"roles": ["Admins"]}}
+
+    migrated = read_bucket({}, {A: usual | old})
+
+    assert json.loads(register.serialise_buckets(migrated)[DIGIT][A]) == usual | new
+    assert migrated == read_bucket({"format": FORMAT}, {A: usual | new})
+
+
+def test_an_unknown_value_in_a_later_format_frees_no_host() -> None:
+    hosts = (f"h{number}.example.com" for number in range(200))
+    known = next(host for host in hosts if choose_bucket(host) == DIGIT)
+    values = {
+        A: {"namespace": "prod", "gone": "t", "goneBy": "a new reason"},
+        known: {"namespace": "shop", "aNewField": 1, "A": {"ip": "192.0.2.1", "namespace": "shop"}},
+        B: {"namespace": "in the bucket of another"},
+    }
+
+    later = read_bucket({"format": FORMAT + 1}, values)
+
+    assert {host: it.namespace for host, it in later.hosts.items()} == {A: "", known: "shop"}
+    assert list(later.records) == [f"{known}/A"]
+    assert (later.buckets[DIGIT].format, later.unreadable) == (FORMAT + 1, ())

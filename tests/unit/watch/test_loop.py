@@ -7,7 +7,7 @@ from unittest.mock import ANY
 import pytest
 
 from pic.cluster.listing import Listing, StatusError
-from pic.core.errors import ClusterError
+from pic.core.errors import ClusterError, RefusedError
 from pic.core.wording import Renderer
 from pic.model import notices
 from pic.model.notices import Held, Notice
@@ -119,7 +119,7 @@ class ScriptedEvaluator(Evaluator):
         self.reads.append(read_targets)
         result = self.results.pop(0)
         self.events.append(("evaluate", self.deployed))
-        if isinstance(result, ClusterError):
+        if isinstance(result, Exception):
             raise result
         held = self.held.pop(0) if self.held else ()
         return Evaluation(result, 3, {}), None if result.in_sync else Plan(held=held)
@@ -268,8 +268,9 @@ def test_a_rate_limited_target_is_not_read_before_its_retry_time() -> None:
     assert says(stage.lines[1], 90)
 
 
-def test_an_evaluation_that_fails_repeatedly_is_logged_once() -> None:
-    away = ClusterError("no answer")
+@pytest.mark.parametrize("error", [ClusterError, RefusedError])
+def test_an_evaluation_that_fails_repeatedly_is_logged_once(error) -> None:
+    away = error("no answer")
     stage = Stage([away, away, IN_SYNC])
     stage.fill()
 
