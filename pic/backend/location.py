@@ -9,6 +9,7 @@ from functools import cache
 from pathlib import Path
 
 from pic.backend import stores
+from pic.core import text_files
 from pic.settings import project_file
 
 # With PULUMI_CREDENTIAL_STORE, the file of the login has this key, and only the CLI can read it.
@@ -55,7 +56,7 @@ def _read_login(environment: Mapping[str, str]) -> Mapping[str, object]:
         or Path(environment.get("HOME") or Path.home(), ".pulumi")
     )
     try:
-        login = json.loads(Path(folder, "credentials.json").read_text(encoding="utf-8"))
+        login = json.loads(text_files.read(Path(folder, "credentials.json")))
     except (OSError, ValueError):
         return {}
     return login if isinstance(login, dict) else {}

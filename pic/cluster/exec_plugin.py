@@ -16,7 +16,7 @@ from datetime import datetime
 
 from pic.cluster.endpoint import ServerAccess
 from pic.cluster.pinned import make_no_access_error, require_text
-from pic.core import file_variables, yaml_text
+from pic.core import file_variables, text_files, yaml_text
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw, as_list, as_map
 
@@ -120,7 +120,9 @@ def run(
             plugin, f"failed with exit code {result.returncode}. Log in, and try again"
         )
     try:
-        return _with_exec_credential(plugin, access, _decode_output(result.stdout.decode()))
+        return _with_exec_credential(
+            plugin, access, _decode_output(text_files.decode(result.stdout))
+        )
     except (ValueError, yaml_text.YamlError):
         raise _make_plugin_error(plugin, f"printed no {_KIND}") from None
 

@@ -8,9 +8,9 @@ from pic.cluster import readiness
 from pic.core.json_values import MalformedError, Raw, as_map, as_str, as_str_map
 from pic.core.text import (
     blank_invisible,
+    clip_text,
     format_duration,
     format_json,
-    shorten_middle,
 )
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource
@@ -309,7 +309,7 @@ def format_one_line(message: str) -> str:
 
 def format_short_line(message: str) -> str:
     """Return a message as one safe line, cut to fit a table."""
-    return shorten_middle(format_one_line(message), LONGEST_MESSAGE)
+    return clip_text(format_one_line(message), LONGEST_MESSAGE - 1, end=LONGEST_MESSAGE // 4)
 
 
 def format_counts(report: StatusReport) -> str:

@@ -15,7 +15,7 @@ from enum import StrEnum
 from typing import TextIO, TypeAlias
 
 from pic.core import runner_commands
-from pic.core.text import make_visible
+from pic.core.text import clip_text, make_visible
 
 DEBUG = logging.DEBUG
 INFO = logging.INFO
@@ -123,7 +123,8 @@ class _Handler(logging.StreamHandler[TextIO]):
             if not (isinstance(self.formatter, _Plain) and self.stream.isatty()):
                 return False
             width = read_terminal_width(self.stream) or _USUAL_COLUMNS
-            line = text and _shorten_line(f"{make_visible(text)} …", width - 1)
+            # The line must fit one row, since a carriage return only reaches the last row.
+            line = text and f"{clip_text(make_visible(text), width - 3, gap='').rstrip()} …"
             if line != self._shown:
                 # Spaces erase the old line also on a terminal that knows no escape sequences.
                 self.stream.write(f"\r{' ' * len(self._shown)}\r" * bool(self._shown) + line)
@@ -150,11 +151,6 @@ def read_terminal_width(stream: TextIO) -> int:
     with contextlib.suppress(OSError, ValueError):
         return os.get_terminal_size(stream.fileno()).columns
     return 0
-
-
-def _shorten_line(line: str, width: int) -> str:
-    """Return a line that fits one row, since a carriage return only reaches the last row."""
-    return line if len(line) <= width else f"{line[: width - 1].rpartition(' ')[0]} …"
 
 
 class _Json(logging.Formatter):

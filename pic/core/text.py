@@ -26,18 +26,20 @@ def blank_invisible(text: str) -> str:
     return _replace_invisible(text, lambda _: " ")
 
 
-def take_last_words(text: str, longest: int) -> str:
-    """Return the whole words at the end of a long text, after a space; empty if none fits."""
-    _, space, words = text[-longest:].partition(" ")
-    return space + words
+def clip_text(text: str, kept: int, *, end: int = 0, gap: str = "…") -> str:
+    """Return a long text with `gap` in place of what is left out, and a short text as it is.
 
-
-def shorten_middle(text: str, longest: int) -> str:
-    """Return a message without its middle if it is too long, because its end has the remedy."""
-    if len(text) <= longest:
+    Args:
+        text: The text.
+        kept: The most characters of it that stay. The gap comes on top.
+        end: How many of them may go to its last words, because a message ends with its remedy.
+        gap: Shows that something is left out.
+    """
+    if len(text) <= kept:
         return text
-    end = take_last_words(text, longest // 4)
-    return f"{text[: longest - 1 - len(end)]}…{end}"
+    _, space, words = text[max(0, len(text) - end) :].partition(" ")
+    last_words = space + words
+    return f"{text[: kept - len(last_words)]}{gap}{last_words}"
 
 
 def _replace_invisible(text: str, substitute: Callable[[str], str]) -> str:
@@ -62,6 +64,12 @@ def join_with_and(phrases: Sequence[str]) -> str:
     if len(phrases) == 1:
         return phrases[0]
     return f"{', '.join(phrases[:-1])} and {phrases[-1]}"
+
+
+def format_count(count: int, one: str, many: str = "") -> str:
+    """Return a number with its noun, such as `2 hosts`. `many` is any plural but a regular one."""
+    regular = f"{one}es" if one.endswith("s") else f"{one}s"
+    return f"{count:,} {one if count == 1 else many or regular}"
 
 
 def format_first_names(names: Sequence[str], most: int = 10) -> str:

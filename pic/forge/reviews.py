@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
 
+from pic.core import text_files
 from pic.core.errors import ForgeError, SettingsError
 from pic.forge import gitea, offer
 from pic.forge.github import GitHub
@@ -87,7 +88,7 @@ def _fetch_and_post_report(forge: Forge, stack: str, pull: PullRequest) -> str:
 
 def _update_comment(forge: Forge, stack: str, pull: PullRequest, report: Report) -> str:
     earlier = _find_own_comment(forge.fetch_comments(pull.number), forge.fetch_bot_user(), stack)
-    content = report.content.decode("utf-8", "replace")
+    content = text_files.decode(report.content, "replace")
     is_current = earlier is not None and offer.is_about_commit(earlier.text, stack, pull.commit)
     if content.startswith(offer.format_marker(stack)):
         text = offer.format_comment(stack, pull.commit, content, forge.instead_of_label)

@@ -8,7 +8,7 @@ from enum import StrEnum
 
 from pic.core import wording
 from pic.core.errors import EngineError, PicError, SettingsError
-from pic.core.text import format_json
+from pic.core.text import format_count, format_json
 
 # Of the JSON: it changes when readers have to change.
 VERSION = 1
@@ -148,7 +148,7 @@ def _format_finding(finding: Finding, width: int, columns: int) -> str:
 
 def _format_counts(findings: Sequence[Finding]) -> str:
     counts = Counter(finding.level for finding in findings)
-    warnings = f"{counts[WARN]} warning{'' if counts[WARN] == 1 else 's'}, " if counts[WARN] else ""
+    warnings = f"{format_count(counts[WARN], 'warning')}, " if counts[WARN] else ""
     return (
         f"{counts['pass']} passed, {warnings}{counts['fail']} failed, {counts['skipped']} skipped"
     )

@@ -16,7 +16,7 @@ import yaml
 
 from pic.core import wording
 from pic.core.json_values import Raw, as_map, as_str
-from pic.core.text import make_visible
+from pic.core.text import format_count, make_visible
 from pic.model.notices import Ref
 from pic.model.serialise import Json
 from pic.planning.sources.keys import REQUIRE_LOGIN
@@ -153,8 +153,7 @@ def format_headline(found: Import) -> str:
     if partly := sum(entry.partly_read for entry in found.resources):
         parts.append(f"{partly} with parts not read")
     parts += [f"{part} not read" for part in found.unread]
-    count = len(found.resources)
-    total = f"{count} resource{'' if count == 1 else 's'}"
+    total = format_count(len(found.resources), "resource")
     return f"{total}: {', '.join(parts)}" if parts else total
 
 

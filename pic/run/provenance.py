@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 from urllib.parse import urlsplit, urlunsplit
 
-from pic.core.text import make_visible
+from pic.core.text import clip_text, make_visible
 
 # An environment can hold anything. A message of the engine is an argument of a process.
 LONGEST = 200
@@ -43,7 +43,7 @@ def read_from_environment(environment: Mapping[str, str], acknowledged: str = ""
         _without_login(
             _find_first_value(environment, PIPELINES) or _format_github_run_url(environment)
         ),
-        _clip_text(acknowledged),
+        _sanitise_value(acknowledged),
     )
 
 
@@ -80,12 +80,12 @@ def _format_github_run_url(environment: Mapping[str, str]) -> str:
 
 def _find_first_value(values: Mapping[str, str], names: Sequence[str]) -> str:
     """Return the first value that is set under any of the names, shortened; empty for none."""
-    return next((_clip_text(values[name]) for name in names if values.get(name)), "")
+    return next((_sanitise_value(values[name]) for name in names if values.get(name)), "")
 
 
-def _clip_text(text: str) -> str:
+def _sanitise_value(text: str) -> str:
     """Return a text with its control characters made visible, cut to `LONGEST` characters."""
-    return make_visible(text.strip())[:LONGEST]
+    return clip_text(make_visible(text.strip()), LONGEST, gap="")
 
 
 def _without_login(url: str) -> str:

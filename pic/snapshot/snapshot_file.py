@@ -30,6 +30,7 @@ from pic.settings.kinds import CONFIG_MAP, select_optional_kinds
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, neighbours, pangolin, privacy, projection, published_file
 from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.files import encodings
 from pic.snapshot.files.bounded_reading import MIB, read_file, read_stream
 
 VERSION = 1
@@ -223,8 +224,9 @@ def _read_content(path: str, stdin: BinaryIO) -> str | bytes:
 
 
 def _decode_content(where: str, data: str | bytes) -> Raw:
+    text = encodings.decode_content(data, where)
     try:
-        content = json.loads(data)
+        content = json.loads(text)
     except json.JSONDecodeError as error:
         problem = f"the file is not JSON, or it was cut off; {describe_next_step()}"
         raise ManifestError(f"{where}:{error.lineno}", problem) from error

@@ -37,13 +37,17 @@ def list_updates(host):
     return json.loads(host.ask("diff", "--output", "json").out)["updated"]
 
 
-def edit_register(host, edit):
+def edit_register(host, edit, *, is_numbered=True):
     """Edit the host's entry, and lose the copy in the state."""
     for (kind, *_), body in host.site.cluster.objects.items():
         if kind == "ConfigMap" and "userIds" in body.get("data", {}).get(HOST, ""):
             entry = json.loads(body["data"][HOST])
             edit(entry)
             body["data"][HOST] = json.dumps(entry)
+            if not is_numbered:
+                head = json.loads(body["data"]["_bucket"])
+                del head["format"]
+                body["data"]["_bucket"] = json.dumps(head)
             host.site.lose_state("prod")
             return
     pytest.fail("the register has no ids of users")
@@ -352,7 +356,12 @@ def test_the_users_whom_an_older_release_has_followed_stay(host):
     change_address(host)
     change_address(host, BOB, "able@example.com")
     host.lab.up()
-    edit_register(host, forget_ids)
+
+    def store_only_former_lists(entry):
+        forget_ids(entry)
+        entry["formerMembers"] = {"users": BOTH.split(", ")}
+
+    edit_register(host, store_only_former_lists, is_numbered=False)
 
     for _ in range(2):
         assert (host.lab.up().code, host.admitted) == (0, {"ann", "bob"})

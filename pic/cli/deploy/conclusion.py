@@ -17,6 +17,7 @@ from pic.core.errors import (
     FailedError,
     TargetError,
 )
+from pic.core.text import format_count
 from pic.engine.declare import plan_messages
 from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outcome, describe_counts
 from pic.model.notices import Held, Level, Notice, Reason, format_approval_digests
@@ -26,7 +27,7 @@ from pic.planning.changes import Changes
 from pic.planning.classification import classify_changes, find_newly_public_hosts
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.doubts import drop_doubts, is_doubt
-from pic.report.layout import blocks, groups
+from pic.report.layout import groups
 from pic.report.layout.blocks import format_sentence
 from pic.report.plans import accounts
 from pic.report.plans import text as text_report
@@ -309,7 +310,7 @@ def _print_held(output: Output, held: Sequence[Held]) -> None:
     if held and output.is_on_screen:
         command = wording.advise_approval(format_approval_digests(held))
         output.print_section(
-            f"Still held: {blocks.format_count(len(held), 'change')}\nTo approve: {command}"
+            f"Still held: {format_count(len(held), 'change')}\nTo approve: {command}"
         )
     else:
         output.print_section(text_report.render_held(held))
@@ -444,7 +445,7 @@ def describe_causes(failures: tuple[Failure, ...]) -> list[str]:
 
 def _describe_unfinished(result: DeployResult) -> str:
     names = sorted(result.unfinished)
-    count = blocks.format_count(len(names), "change")
+    count = format_count(len(names), "change")
     return f"the run ended early, and left {count} unfinished: {format_names(names)}"
 
 
@@ -452,8 +453,7 @@ def _make_failure_error(result: DeployResult) -> FailedError:
     failures = result.failures
     only_records = all(CAPABILITIES[failure.target].records for failure in failures)
     noun = "DNS record" if only_records else "resource"
-    noun = noun if len(failures) == 1 else f"{noun}s"
-    summary = f"{len(failures)} {noun} failed"
+    summary = f"{format_count(len(failures), noun)} failed"
     if result.outcome and result.unfinished:
         lines = [_describe_unfinished(result), *result.outcome.abort_reasons]
         if failures:

@@ -21,7 +21,7 @@ from pic.core.errors import (
     SettingsError,
 )
 from pic.core.remedies import get_offered_digest
-from pic.core.text import format_json
+from pic.core.text import format_count, format_json
 from pic.engine.outcome.events import DeployResult, Failure
 from pic.model.notices import Level, Notice
 from pic.model.serialise import drop_absent, dump_held
@@ -98,10 +98,10 @@ def describe_idle_run(
     """Return the last line of a run that has deployed nothing."""
     if held or refused:
         return f"Nothing else to do: {', '.join(describe_open_issues(warnings, held, refused))}."
-    remain = "warning remains" if warnings == 1 else "warnings remain"
+    remain = format_count(warnings, "warning remains", "warnings remain")
     # The check of protections may still find that a host is not as it was deployed.
     line = "Nothing to deploy." if will_check else NOTHING_TO_DO
-    return f"{line} {warnings:,} {remain}." if warnings else line
+    return f"{line} {remain}." if warnings else line
 
 
 def describe_open_issues(warnings: int, held: int, refused: int) -> list[str]:
@@ -111,7 +111,7 @@ def describe_open_issues(warnings: int, held: int, refused: int) -> list[str]:
         (refused, "host refused", "hosts refused"),
         (warnings, "warning", "warnings"),
     )
-    return [f"{count:,} {one if count == 1 else many}" for count, one, many in counts if count]
+    return [format_count(count, one, many) for count, one, many in counts if count]
 
 
 class _Digests(argparse.Action):

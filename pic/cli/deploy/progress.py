@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from pic.cli import common
 from pic.core import logs
-from pic.core.text import format_first_names
+from pic.core.text import format_count, format_first_names
 from pic.engine.outcome.events import Outcome, load_urn_target, parse_resource_name
 from pic.model.names import BUCKET_TYPE
 from pic.model.resource_types import RECORD_TYPE, is_host
@@ -53,7 +53,7 @@ class Progress:
         done = len(outcome.done)
         # The engine may find more to repair than the plan says.
         total = max(done, self.total)
-        count = f"{done:,} of {total:,} {'change' if total == 1 else 'changes'} {self.ended}"
+        count = f"{done:,} of {format_count(total, 'change')} {self.ended}"
         causes = list(outcome.waits.values())
         unexplained = {
             urn: operation

@@ -15,11 +15,11 @@ from pic.cluster import listing
 from pic.cluster.status import StatusRow
 from pic.core import logs, wording
 from pic.core.errors import FailedError, InterruptedRunError, PicError, SettingsError, TargetError
-from pic.core.text import make_visible
+from pic.core.text import format_count, make_visible
 from pic.model.notices import Notice, Reason
 from pic.model.problems import Link, Risk
 from pic.planning.guard import refusals as guard
-from pic.report.layout.blocks import Block, format_count, format_section, format_sentence
+from pic.report.layout.blocks import Block, format_section, format_sentence
 from pic.run import published_status
 from pic.run.run_context import RunContext
 from pic.run.survey import Survey, read_survey

@@ -23,7 +23,7 @@ from pic.backend import (
 from pic.backend.command import CommandResult
 from pic.backend.locks import Judge, LockOwner
 from pic.cli.doctor.project import PROJECT_FILE, CheckedStack
-from pic.core import private_folder, wording
+from pic.core import private_folder, text_files, wording
 from pic.core.json_values import as_list, as_map, as_str
 from pic.report.findings import (
     USAGE,
@@ -156,7 +156,7 @@ def _check_passphrase(context: DoctorContext, stack: str) -> Iterator[Finding]:
             *("config", "set", "--secret", "probe", "a text that is no secret"),
             *("--config-file", str(copy), "--stack", stack),
         )
-        if result.code == NO_STACK and file.exists() and b"encryptionsalt:" in copy.read_bytes():
+        if result.code == NO_STACK and "encryptionsalt:" in text_files.read_for_search(file):
             result = _create_probe_stack(context, copy)
     if result.code == NO_STACK:
         yield make_skip(name, "the state backend does not have the stack yet")

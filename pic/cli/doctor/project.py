@@ -10,6 +10,7 @@ from pic.cli.project_files import environment_folder, job_checks, requirements
 from pic.cli.setup import tenants
 from pic.core import yaml_text
 from pic.core.json_values import Raw, as_map
+from pic.core.text import format_count
 from pic.core.yaml_text import YamlError
 from pic.engine.drive import loopback, selection
 from pic.report.findings import USAGE, Finding, make_failure, make_pass, make_warning, run_check
@@ -106,10 +107,11 @@ def read_stack(context: DoctorContext) -> tuple[CheckedStack, list[Finding]]:
             {**stored, **stack_config.parse_overrides(context.pairs)}, context.environment
         )
         stack = CheckedStack(name, settings)
-        noun = "setting" if len(stored) == 1 else "settings"
         found = make_warning if remarks else make_pass
         advice = "; ".join(notice.message for notice in remarks)
-        yield found("stack", f"{file.display_path} has {len(stored)} {noun}", advice)
+        yield found(
+            "stack", f"{file.display_path} has {format_count(len(stored), 'setting')}", advice
+        )
         keys = pulumi_keys.read_keys(context.root, name)
         for notice in pulumi_keys.compare_keys(keys, settings, context.environment):
             yield make_warning("stack", notice.message, "")

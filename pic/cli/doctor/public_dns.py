@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 from pic.cluster.proxies import parse_ip
 from pic.core.ip_addresses import format_ip, unmap_ip
 from pic.core.resolver import Resolver
+from pic.core.text import format_count
 from pic.model.names import is_under
 from pic.model.plan import Family, Plan
 from pic.report.findings import Finding, make_pass, make_skip, make_warning
@@ -100,7 +101,7 @@ def _check_addresses(
             " answers for these names, check them from outside",
         )
     elif right:
-        count = "1 host resolves" if right == 1 else f"{right} hosts resolve"
+        count = format_count(right, "host resolves", "hosts resolve")
         yield make_pass(NAME, f"{count} to {where}")
     reasons = {
         "pic's record in Pi-hole hides the public record of": local,

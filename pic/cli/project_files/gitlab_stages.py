@@ -5,6 +5,8 @@ from pathlib import Path
 
 import yaml
 
+from pic.core import text_files
+
 MAIN = ".gitlab-ci.yml"
 # Every project has these, but a pipeline without a job in another stage does not start.
 _OUTER = (".pre", ".post")
@@ -25,7 +27,7 @@ def _read_stages(root: Path, file: Path, seen: set[Path]) -> list[object]:
     seen.add(file)
     try:
         # This loader takes GitLab's own tags. A header with inputs may come first.
-        *_, document = yaml.load_all(file.read_bytes(), yaml.BaseLoader)
+        *_, document = yaml.load_all(text_files.read(file), yaml.BaseLoader)
     except (OSError, ValueError, yaml.YAMLError):
         return []
     if not isinstance(document, dict):

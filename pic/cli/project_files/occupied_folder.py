@@ -4,10 +4,11 @@ import re
 from pathlib import Path
 
 from pic.cli.project_files import pipeline_files, requirements
+from pic.core import text_files
 from pic.core.errors import SettingsError
 from pic.settings import project_file
 
-_IMPORTS_PIC = re.compile(rb"\b(?:from|import) pic\b")
+_IMPORTS_PIC = re.compile(r"\b(?:from|import) pic\b")
 
 
 def check_new_project(root: Path, source: requirements.PackageSource) -> None:
@@ -21,7 +22,7 @@ def check_new_project(root: Path, source: requirements.PackageSource) -> None:
     program = root / "__main__.py"
     with pipeline_files.explain_file_errors():
         # That program declares no host, so Pulumi would plan to delete them all.
-        if program.is_file() and not _IMPORTS_PIC.search(program.read_bytes()):
+        if program.is_file() and not _IMPORTS_PIC.search(text_files.read_for_search(program)):
             raise _make_error(root, f"pulumi up would run your {program.name} in place of pic")
     if source.is_wheel:
         check_wheel_folder(root)

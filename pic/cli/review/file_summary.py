@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 
 from pic.cli import common
 from pic.core import wording
-from pic.core.text import make_visible
+from pic.core.text import format_count, make_visible
 from pic.model.files import FilesRead
 from pic.model.names import HTTP_ROUTE
 from pic.model.plan import Plan
@@ -28,7 +28,7 @@ def print_skipped_files(options: argparse.Namespace, files: FilesRead | None) ->
     skipper = "pic" if files.compared else "--skip-broken"
     left_out = {skipper: len(files.skipped), "--exclude": files.excluded}
     parts = ", ".join(f"{flag} left out {count}" for flag, count in left_out.items() if count)
-    common.print_message(options, f"read {_format_count(files.files, 'file')}; {parts}")
+    common.print_message(options, f"read {format_count(files.files, 'file')}; {parts}")
 
 
 def print_unselected_sources(
@@ -40,7 +40,7 @@ def print_unselected_sources(
         flags = "--config sources=ingress,httproute --config gateways=NAMESPACE/NAME"
         common.print_message(
             options,
-            f"the files have {_format_count(files.routes, HTTP_ROUTE)}."
+            f"the files have {format_count(files.routes, HTTP_ROUTE)}."
             f" To include those of a Gateway that is meant for the internet, add {flags}",
         )
     if (
@@ -50,8 +50,8 @@ def print_unselected_sources(
     ):
         return
     read = (
-        f"read {_format_count(files.files, 'file')}, {_format_count(files.objects, 'object')},"
-        f" {_format_count(files.ingresses, 'Ingress')}"
+        f"read {format_count(files.files, 'file')}, {format_count(files.objects, 'object')},"
+        f" {format_count(files.ingresses, 'Ingress')}"
     )
     if settings.namespaces and not snapshot.ingresses and not snapshot.unreadable:
         common.print_message(
@@ -122,8 +122,3 @@ def _format_classes_flag(classes: Mapping[str, int]) -> str:
     # The setting takes only the characters of class names. In its patterns, ? matches any other.
     patterns = sorted({_ODD.sub("?", name[:_LONGEST]) for name in classes})
     return f"--config ingressClasses={shlex.quote(json.dumps(patterns))}"
-
-
-def _format_count(count: int, noun: str) -> str:
-    plural = f"{noun}es" if noun.endswith("s") else f"{noun}s"
-    return f"{count} {noun if count == 1 else plural}"

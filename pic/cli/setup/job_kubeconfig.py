@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 import yaml
 
 from pic.cluster.endpoint import ServerAccess
-from pic.core import named_files
+from pic.core import named_files, text_files
 from pic.core.errors import SettingsError
 
 FLAG = "--job-kubeconfig"
@@ -67,8 +67,8 @@ def _find_file_problem(file: Path, account: str) -> str:
 def _read_content(file: Path) -> str:
     if not file.is_file():
         return ""
-    with file.open(encoding="utf-8", errors="replace") as stream:
-        return stream.read(_LARGEST)
+    with file.open("rb") as stream:
+        return text_files.decode(stream.read(_LARGEST), "replace")
 
 
 def format_server_url(access: ServerAccess) -> str:

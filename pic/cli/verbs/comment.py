@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from pic.cli import common
-from pic.core import runner_commands, wording
+from pic.core import runner_commands, text_files, wording
 from pic.core.errors import SettingsError
 from pic.forge import gitea, reviews
 from pic.forge.http import DeniedError
@@ -73,4 +73,4 @@ def _post_file(path: Path, stack: str, environment: Mapping[str, str]) -> None:
             "pic posted no comment, because the token of this job may not write one."
             " That is normal for a fork. Read the review in the summary or the log of the job.",
         )
-        print(content.decode("utf-8", "replace"))
+        print(text_files.decode(content, "replace"))

@@ -17,7 +17,7 @@ from pic.cli import common
 from pic.cli.setup import variables
 from pic.cluster import listing
 from pic.cluster.listing import ClusterAccess
-from pic.core import logs, wording
+from pic.core import logs, text_files, wording
 from pic.core.errors import RefusedError, SettingsError
 from pic.core.version import installed_version
 from pic.run.stack_config import StackConfig
@@ -322,7 +322,7 @@ def _find_lease_namespace(options: argparse.Namespace, file: Path = NAMESPACE_FI
     if options.lease_namespace:
         return str(options.lease_namespace)
     if file.is_file():
-        return file.read_text(encoding="utf-8").strip()
+        return text_files.read(file).strip()
     raise SettingsError(
         ["the Lease has no namespace: outside a pod, name one with --lease-namespace"]
     )

@@ -9,12 +9,12 @@ from dataclasses import dataclass, replace
 
 from pic.backend.state import StackState
 from pic.core.errors import PangolinError
+from pic.core.text import format_count
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive import bulk_deletion
 from pic.engine.drive.engine import Engine
 from pic.engine.drive.passes import (
     Tell,
-    describe_resource_count,
     make_deletion_program,
     make_deployment_program,
 )
@@ -101,7 +101,7 @@ class Destruction:
             yield Outcome(warnings=[*forgotten])
             state = engine.read_state()
         if bulk_deletion.is_suitable(context, removal):
-            self.tell(f"deleting {describe_resource_count(len(removal.removed))}")
+            self.tell(f"deleting {format_count(len(removal.removed), 'resource')}")
             deleted, removal = bulk_deletion.delete_objects(
                 engine, context.transport, removal, state
             )
@@ -124,19 +124,19 @@ class Destruction:
         for name in self.given_up:
             if urns := unread.list_target_urns(state, [name]):
                 warning = (
-                    f"pic removed {describe_resource_count(len(urns))} of {name} from the state,"
+                    f"pic removed {format_count(len(urns), 'resource')} of {name} from the state,"
                     f" and deleted nothing there. If {name} comes back,"
                     " it still has everything that pic created"
                 )
                 yield warning, urns
         if urns := kept_resources.find_unmanaged_urns(self.context, state):
             yield (
-                f"pic did not delete {describe_resource_count(len(urns))} that it does not manage",
+                f"pic did not delete {format_count(len(urns), 'resource')} that it does not manage",
                 urns,
             )
         if urns := kept_resources.find_urns_taken_by_others(self.context, state):
             yield (
-                f"pic did not delete {describe_resource_count(len(urns))} that"
+                f"pic did not delete {format_count(len(urns), 'resource')} that"
                 " another stack has taken over",
                 urns,
             )
@@ -177,7 +177,7 @@ class Destruction:
         if not untracked:
             return Outcome()
         self.tell(
-            f"importing {describe_resource_count(len(untracked))} that the state does not have"
+            f"importing {format_count(len(untracked), 'resource')} that the state does not have"
         )
         # The digest has fixed whose hosts go, so the state must not make more of them ours.
         context = kept_resources.with_kept_resources(with_own_records(self.context, state), state)

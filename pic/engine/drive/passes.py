@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING
 from pic.backend.state import StackState
 from pic.core.errors import PicError, RefusedError
 from pic.core.json_values import Raw, as_map
+from pic.core.text import format_count
 from pic.engine.declare import scope
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.scope import Scope
@@ -135,7 +136,7 @@ class Passes:
         if not untracked:
             return Outcome()
         self.tell(
-            f"importing {describe_resource_count(len(untracked))} that the state does not have"
+            f"importing {format_count(len(untracked), 'resource')} that the state does not have"
         )
         return self._run_pass(
             replace(context, plan=untracked.plan_imports(context.plan, state)), state
@@ -145,7 +146,7 @@ class Passes:
         if not stale:
             return Outcome()
         self.tell(
-            f"refreshing {describe_resource_count(len(stale))} that others changed or deleted"
+            f"refreshing {format_count(len(stale), 'resource')} that others changed or deleted"
         )
         self._refreshed = stale
         return self.engine.refresh(stale)
@@ -197,11 +198,6 @@ def run_and_collect_result(
         error = raised
     deferred = kept_resources.make_deferral_failures(context.deferred)
     return DeployResult(changes, done, context.unread_targets, error, deferred)
-
-
-def describe_resource_count(count: int) -> str:
-    """Return a number of resources as text, such as `3 resources`."""
-    return "1 resource" if count == 1 else f"{count} resources"
 
 
 def make_deployment_program(engine_pass: EnginePass) -> "InlineProgram":

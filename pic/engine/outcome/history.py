@@ -16,6 +16,7 @@ from pic.backend.state import StackState, StateResource
 from pic.backend.stores import Store
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw, as_map, as_str
+from pic.core.text import format_count
 from pic.engine.outcome import differences
 from pic.engine.outcome.events import load_urn_target, parse_resource_name
 from pic.model.plan import FieldChange, Resource
@@ -151,13 +152,12 @@ def _add_deployments(
 
 
 def _describe_unread_deployments(entries: list[Mapping[str, str]], *, is_newest: bool) -> str:
-    noun = "deployment" if len(entries) == 1 else "deployments"
     effect = (
         "the newest is among them, so the latest changes are missing"
         if is_newest
         else "the next readable one includes those changes"
     )
-    remark = f"{len(entries)} {noun} cannot be read; {effect}"
+    remark = f"{format_count(len(entries), 'deployment')} cannot be read; {effect}"
     if any(name.endswith(".zst") for names in entries for name in names.values()):
         return (
             f"{remark}. pic cannot read zstd. Set PULUMI_DIY_BACKEND_GZIP in place of"

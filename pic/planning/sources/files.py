@@ -8,7 +8,7 @@ of a kind that was not read at all, unless the user says that the files hold eve
 from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core import wording
-from pic.core.text import format_first_names
+from pic.core.text import format_count, format_first_names
 from pic.model.files import (
     RENDER_COMMAND,
     Change,
@@ -243,16 +243,14 @@ def _make_unchanged_notices(files: FilesRead) -> Iterator[Notice]:
 def _make_count_notices(files: FilesRead) -> Iterator[Notice]:
     """Yield the notices that objects have no namespace, and that `--exclude` has left files out."""
     if count := files.assumed:
-        objects = (
-            "1 object in the files names" if count == 1 else f"{count} objects in the files name"
-        )
+        objects = format_count(count, "object in the files names", "objects in the files name")
         message = (
             f"{objects} no namespace, so pic uses this namespace. Pass --namespace NAME, as to"
             " kubectl, or write metadata.namespace"
         )
         yield Notice(Reason.NAMESPACE_ASSUMED, Ref("Namespace", "", "default"), message)
     if count := files.excluded:
-        what = "1 file is left out" if count == 1 else f"{count} files are left out"
+        what = format_count(count, "file is left out", "files are left out")
         message = f"{what}, so this report does not show what kubectl would apply from there"
         yield Notice(Reason.FILES_EXCLUDED, Ref("Flag", "", "--exclude"), message)
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from pic.core import lists
+from pic.core.text import clip_text
 from pic.model.access_control.access import AccessRule
 from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.ingress import Ingress
@@ -23,8 +24,7 @@ def check_list(key: str, text: str) -> Iterator[Problem]:
     changes no host, so no deployment would show a doubt about it.
     """
     if comments := _find_comments(key, text):
-        ignored = " ".join(comments)
-        shown = ignored if len(ignored) <= _MOST_SHOWN else f"{ignored[:_MOST_SHOWN]}..."
+        shown = clip_text(" ".join(comments), _MOST_SHOWN)
         message = (
             f"pic ignores {shown!r} in {key}, because a comment runs to the end of its line, and"
             " YAML joins the lines below >-. pic cannot see whether your list is below | or >-."

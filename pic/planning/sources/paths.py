@@ -18,6 +18,7 @@ from enum import Enum, auto
 from functools import lru_cache
 from urllib.parse import unquote
 
+from pic.core.text import clip_text
 from pic.model.access_control.access import Rewrite
 from pic.model.backends import Backend, MatchType, RewriteType
 from pic.model.ingress import IngressPath, PathType
@@ -174,8 +175,7 @@ def format_as_written(path: str | None, match: str | None) -> str:
 
 def describe_path(path: IngressPath) -> str:
     """Return a path for a message, shortened, with its place in the Ingress if that is known."""
-    text = path.path or "/"
-    text = text if len(text) <= MOST_SHOWN else f"{text[:MOST_SHOWN]}…"
+    text = clip_text(path.path or "/", MOST_SHOWN)
     return f"path {text} ({path.where})" if path.where else f"path {text}"
 
 

@@ -10,7 +10,7 @@ from dataclasses import KW_ONLY, dataclass, field, replace
 from datetime import timedelta
 
 from pic.core.remedies import get_offered_digest
-from pic.core.text import make_visible
+from pic.core.text import clip_text, format_count, make_visible
 from pic.model.access_control.policy import AccessLevel
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.notices import Ending, Level, Notice, SourceAccount
@@ -197,17 +197,17 @@ def build_row(explained: Explanation, says: StatusLookup = lambda _: SILENT) -> 
     reasons = dict.fromkeys(notice.reason.value for notice in notices)
     # The row shows who gets in already.
     story = (
-        (name, _clip_text(text, LONGEST_ENTRY))
+        (name, _format_cell(text, LONGEST_ENTRY))
         for name, text in explanation.list_entries(explained, steps)
         if name != explanation.WHO
     )
     return HostRow(
-        _clip_text(explained.host),
+        _format_cell(explained.host),
         state=explained.view.choose_state(readiness),
         access=_describe_access(explained, shown),
         before=_describe_previous_access(explained),
         change=_describe_change(explained),
-        tunnel=_clip_text(_find_tunnel(explained, shown)),
+        tunnel=_format_cell(_find_tunnel(explained, shown)),
         backends=_shorten_list(_describe_backends(shown)),
         sources=_shorten_list(
             _format_source(claimant, namespace) for claimant in explained.claimants
@@ -218,7 +218,7 @@ def build_row(explained: Explanation, says: StatusLookup = lambda _: SILENT) -> 
         warns=any(notice.level is Level.WARNING for notice in explained.notices),
         story=tuple(story),
         is_new=explained.change == CREATED,
-        who=_clip_text(access.sentence, LONGEST_SENTENCE)
+        who=_format_cell(access.sentence, LONGEST_SENTENCE)
         if (access := AccessMethods.of(explained))
         else "",
         concerns=tuple(_list_concerns(explained, errors)),
@@ -235,7 +235,7 @@ def _list_concerns(explained: Explanation, errors: Sequence[LinkResult]) -> Iter
         if not notice_blocks.only_admits_more(held):
             text = f"This {'DNS record' if '/' in held.host else 'host'} {block.label}. {text}"
         digest = "" if held.digest in explained.unoffered else held.approval
-        yield Concern(_clip_text(text, LONGEST_SENTENCE), digest)
+        yield Concern(_format_cell(text, LONGEST_SENTENCE), digest)
     texts = [f"The last deployment failed. {explained.failure}"] if explained.failure else []
     texts += [error.message for error in errors]
     quoted = {error.repeats for error in errors} - {None}
@@ -250,7 +250,7 @@ def _list_concerns(explained: Explanation, errors: Sequence[LinkResult]) -> Iter
         line = " ".join(text.split())
         # A reader copies the command at the end of an offer, so no full stop may follow it.
         yield Concern(
-            _clip_text(
+            _format_cell(
                 line if ends_with_command else blocks.format_sentence(line), LONGEST_SENTENCE
             )
         )
@@ -355,12 +355,11 @@ def _shorten_list(texts: Iterable[str]) -> tuple[str, ...]:
     every = list(texts)
     more = len(every) - MOST_IN_CELL
     rest = (f"and {more:,} more",) if more > 0 else ()
-    return (*map(_clip_text, every[:MOST_IN_CELL]), *rest)
+    return (*map(_format_cell, every[:MOST_IN_CELL]), *rest)
 
 
-def _clip_text(text: str, longest: int = LONGEST_CELL) -> str:
-    shown = make_visible(text[: longest + 1])
-    return shown if len(shown) <= longest else f"{shown[: longest - 1]}…"
+def _format_cell(text: str, longest: int = LONGEST_CELL) -> str:
+    return clip_text(make_visible(text[:longest]), longest - 1)
 
 
 def format_counts(exposure: ExposureReport) -> str:
@@ -384,7 +383,7 @@ def format_counts(exposure: ExposureReport) -> str:
         f"{states[state]:,} {_STATE_LABELS.get(state, state)}" for state in told if states[state]
     ]
     aside = len(exposure.rows) - len(rows)
-    others = "1 other host is" if aside == 1 else f"{aside:,} other hosts are"
+    others = format_count(aside, "other host is", "other hosts are")
     more = [f"{others} ignored or no longer exposed"] if aside else []
     return ". ".join(
         [", ".join(parts), *more, *_describe_recent_changes(exposure, {row.host for row in rows})]
@@ -398,7 +397,7 @@ def _describe_host_counts(
     shown: Sequence[HostRow], read_failures: Sequence[ReadFailure]
 ) -> Iterator[str]:
     """Yield how many hosts there are, and how many of them have no login, as far as it is known."""
-    hosts = f"{len(shown):,} {'host' if len(shown) == 1 else 'hosts'}"
+    hosts = format_count(len(shown), "host")
     if shown or not read_failures:
         yield f"at least {hosts}" if read_failures else hosts
     kinds = Counter(row.access for row in shown)
@@ -427,6 +426,6 @@ def _describe_recent_changes(exposure: ExposureReport, hosts: set[str]) -> Itera
         {happening.host for happening in recent if happening.what is What.REMOVED} - hosts
     )
     at_least = "at least " if exposure.cut and parse_time(past.since) > first else ""
-    others = "1 other host was" if removed == 1 else f"{removed:,} other hosts were"
+    others = format_count(removed, "other host was", "other hosts were")
     end = f", and {at_least}{others} removed" if removed else ""
     yield f"In the last week, {at_least}{changed:,} of the listed hosts changed{end}"

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby
 
-from pic.core.text import make_visible, render_table
+from pic.core.text import format_count, make_visible, render_table
 from pic.model import field_paths
 from pic.model.access_control.policy import AccessLevel
 from pic.model.host_kinds import OF_OPERATOR, HostKind
@@ -65,9 +65,9 @@ def describe_horizon(past: HostHistory) -> str:
     if not past.deployments:
         return "pic found no deployment. This history comes from the register alone."
     made = past.deployments - past.failed
-    runs = f"{made} {'deployment' if made == 1 else 'deployments'}"
+    runs = format_count(made, "deployment")
     if past.failed:
-        runs += f" and {past.failed} failed {'run' if past.failed == 1 else 'runs'}"
+        runs += f" and {format_count(past.failed, 'failed run')}"
     since = f" since {past.since}" if past.since else ""
     older = f"{past.older} more, which pic has not read" if past.older else "no older ones"
     return (

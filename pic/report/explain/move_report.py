@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from pic.core import wording
-from pic.core.text import make_visible
+from pic.core.text import format_count, make_visible
 from pic.model.ingress import IngressPath
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.planning.explain.moving import Migration, Moves, is_pattern
@@ -14,7 +14,7 @@ from pic.planning.sources.foreign.table import AnnotationEffect
 from pic.planning.sources.paths import describe_path
 from pic.report.layout.markup import format_code
 
-_PLURALS = {INGRESS: "Ingresses", HTTP_ROUTE: "HTTPRoutes", SERVICE: "Services"}
+_KINDS = (INGRESS, HTTP_ROUTE, SERVICE)
 _UNCHANGED = {INGRESS: "nothing but its class changes"}
 _NOTHING_LOST = "nothing in its annotations is lost"
 _LABELS = {
@@ -117,7 +117,7 @@ def _summarise_moves(moves: Moves) -> Iterator[str]:
         for move in moves.moves
         if any(annotation.effect is AnnotationEffect.LOST for annotation in move.found)
     ]
-    count = _format_kind_counts(moves.moves) or f"0 {_PLURALS[controller.kinds[0]]}"
+    count = _format_kind_counts(moves.moves) or format_count(0, controller.kinds[0])
     yield f"Found {count} of {controller.title}, and {moves.others} of other controllers"
     if exposed:
         tools = {
@@ -151,7 +151,4 @@ def _is_protection(found: ForeignAnnotation) -> bool:
 
 def _format_kind_counts(moves: Sequence[Migration]) -> str:
     counts = Counter(move.kind for move in moves)
-    kinds = (kind for kind in _PLURALS if counts[kind])
-    return " and ".join(
-        f"{counts[kind]} {kind if counts[kind] == 1 else _PLURALS[kind]}" for kind in kinds
-    )
+    return " and ".join(format_count(counts[kind], kind) for kind in _KINDS if counts[kind])

@@ -92,8 +92,3 @@ def format_sentence(text: str) -> str:
     if first.isalpha() and first.islower() and first not in ("pic", "picctl", "kubectl"):
         text = text[0].upper() + text[1:]
     return text if text.endswith((".", "?")) else f"{text}."
-
-
-def format_count(count: int, noun: str) -> str:
-    """Return a number with its noun, such as `2 hosts`."""
-    return f"{count:,} {noun}" if count == 1 else f"{count:,} {noun}s"

@@ -7,7 +7,7 @@ printed as code, where they are neither markup nor a mention, and cannot end the
 import re
 from collections.abc import Sequence
 
-from pic.core.text import make_visible, take_last_words
+from pic.core.text import clip_text, make_visible
 from pic.model import formats
 
 # An annotation may be 256 KiB long.
@@ -51,11 +51,7 @@ def _escape_character(char: str) -> str:
 
 
 def _shorten_middle(text: str, limit: int) -> str:
-    if len(text) <= limit:
-        return text
-    # The end of a message says what to do.
-    end = take_last_words(text, _LONGEST_END)
-    return f"{text[: limit - len(end)]}… ({len(text):,} characters){end}"
+    return clip_text(text, limit, end=_LONGEST_END, gap=f"… ({len(text):,} characters)")
 
 
 def format_prose(text: str, limit: int = MAX_TEXT, *, joins_quoted: bool = True) -> str:

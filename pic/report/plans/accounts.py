@@ -6,7 +6,7 @@ from types import MappingProxyType
 
 from pic.core import wording
 from pic.core.remedies import Deploy
-from pic.core.text import make_visible
+from pic.core.text import format_count, make_visible
 from pic.model import serialise
 from pic.model.host_status import WAITING, PlanState
 from pic.model.names import INGRESS
@@ -28,7 +28,6 @@ from pic.planning.host_views import (
     build_host_views,
     label_absent_hosts,
 )
-from pic.report.layout.blocks import format_count
 from pic.report.layout.sections import Column, Section
 from pic.report.plans import possible_holds
 
@@ -91,7 +90,7 @@ def describe_left_out(sources: Sequence[SourceAccount], labels: Mapping[str, str
     parts = [f"{format_count(hosts[state], 'host')} {state}" for state in _NOT_LIVE if hosts[state]]
     ignored = Counter(source.about.kind for source in sources if source.ending is Ending.IGNORED)
     if ingresses := ignored.pop(INGRESS, 0):
-        parts.append(f"{ingresses:,} {INGRESS if ingresses == 1 else 'Ingresses'} ignored")
+        parts.append(f"{format_count(ingresses, INGRESS)} ignored")
     if ignored:
         parts.append(f"{format_count(ignored.total(), 'other object')} ignored")
     return ", ".join(parts)

@@ -6,6 +6,7 @@ Text, Markdown and HTML take these lines from here, so that they agree.
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from pic.core.text import format_count
 from pic.model.access_control.policy import AccessLevel
 from pic.model.files import Change
 from pic.model.notices import Level
@@ -209,4 +210,4 @@ def describe_hidden_notices(review: Review) -> str:
 
 def _format_count(count: int, one: str, many: str = "") -> str:
     """Return the count with its label; empty if it is zero."""
-    return f"{count:,} {one if count == 1 else many or one}" if count else ""
+    return format_count(count, one, many or one) if count else ""

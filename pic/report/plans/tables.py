@@ -7,6 +7,7 @@ import json
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
+from pic.core.text import format_count
 from pic.model import field_paths
 from pic.model.access_control.access import CREDENTIALS
 from pic.model.access_control.secrets import Stamp
@@ -64,7 +65,7 @@ def _describe_access_limits(resource: Resource) -> Iterator[str]:
     }
     for noun, values in counts.items():
         if values:
-            yield f"{len(values)} {noun}{'' if len(values) == 1 else 's'}"
+            yield format_count(len(values), noun)
 
 
 def format_backends(resource: Resource | LiveResource) -> list[str]:

@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from pic.core import wording
-from pic.core.text import make_visible, render_table
+from pic.core.text import format_count, make_visible, render_table
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.host_status import WAITING, label_hosts
 from pic.model.notices import Held, Level, Notice, Reason, SourceAccount, format_approval_digests
@@ -116,18 +116,18 @@ def render_sources(rows: Sequence[SourceAccount], view: View, *, doubts_holds: b
 def format_counts(plan: Plan) -> str:
     """Return the counts of a plan in one line."""
     levels = Counter(notice.level for notice in plan.notices)
-    resources = blocks.format_count(len(plan.resources), "resource")
+    resources = format_count(len(plan.resources), "resource")
     if are_hosts_unread(plan.unread):
         resources = "resources unknown"
     parts = [*summary.describe_unread_targets(plan.unread), resources]
     parts += _format_held_counts(plan.resources, plan)
     if plan.records:
         parts += [
-            blocks.format_count(len(plan.records), "DNS record"),
+            format_count(len(plan.records), "DNS record"),
             *_format_held_counts(plan.records, plan),
         ]
-    parts.append(blocks.format_count(levels[Level.WARNING], "warning"))
-    parts.append(blocks.format_count(levels[Level.NORMAL], "remark"))
+    parts.append(format_count(levels[Level.WARNING], "warning"))
+    parts.append(format_count(levels[Level.NORMAL], "remark"))
     return ", ".join(
         filter(None, [*parts, accounts.describe_left_out(plan.sources, label_hosts(plan.statuses))])
     )

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import PurePath
 from typing import BinaryIO, TextIO
 
+from pic.core import text_files
 from pic.core.errors import ManifestError
 from pic.core.json_values import Raw, as_str
 from pic.model.access_control.secrets import LABEL
@@ -280,8 +281,7 @@ def _read_files(
             objects = list(parse_objects(content, where, misspelt, values, cache))
         except ManifestError as error:
             if options.compared:
-                # UTF-16 has a zero beside each of these letters.
-                has_version = b"apiVersion" in data.replace(b"\0", b"")
+                has_version = "apiVersion" in text_files.decode(data, "replace")
                 yield replace(file, error=error, has_version=has_version)
             else:
                 filter_.skip_or_raise(error)

@@ -7,9 +7,11 @@ import base64
 import re
 import shutil
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
+from pic.core import text_files
 from pic.core.errors import ManifestError
 from pic.core.json_values import as_str
 from pic.model.files import FilesRead, OutputVisibility, Unrendered
@@ -70,10 +72,13 @@ def _write_variables(folder: Path, variables: Mapping[str, str]) -> None:
     """Write the user's variables into the copy. A renderer may leave a Secret's variables empty."""
     for file in folder.rglob("*.y*ml") if variables else ():
         if file.is_file() and not file.is_symlink():
-            content = file.read_bytes()
-            for name, value in variables.items():
-                content = content.replace(f"${{{name}}}".encode(), value.encode())
-            file.write_bytes(content)
+            # It is for the renderer to refuse a file that is no text, if it reads that file.
+            with suppress(text_files.NotTextError):
+                text = filled = text_files.read(file)
+                for name, value in variables.items():
+                    filled = filled.replace(f"${{{name}}}", value)
+                if filled != text:
+                    file.write_text(filled, encoding="utf-8")
 
 
 def fill_placeholders(output: bytes, variables: Mapping[str, str]) -> bytes:

@@ -28,7 +28,7 @@ from pic.snapshot.files.yaml_reader import TextError
 from pic.snapshot.loose import get_map, get_maps, get_name, get_str
 
 _STACK_KEYS = frozenset({"config", "encryptionsalt", "secretsprovider", "environment"})
-_NAMES_PIC = re.compile(rf"\b{PROJECT}\b".encode())
+_NAMES_PIC = re.compile(rf"\b{PROJECT}\b")
 # Other charts have values such as `image` and `settings` too.
 _TELLING = frozenset({"pangolin", "pangolinApi", "stackFile"})
 
@@ -79,10 +79,10 @@ def read_pic_releases(paths: Sequence[str], options: FileOptions) -> list[Raw]:
     found: list[Raw] = []
     files = replace(options, listed=False).make_filter()
     for where, content in manifest_files.read_contents(paths, io.BytesIO(), files=files):
-        if not (isinstance(content, bytes) and _NAMES_PIC.search(content)):
-            continue
         # The review itself reports a broken file.
         with suppress(ManifestError):
+            if not _NAMES_PIC.search(encodings.decode_content(content, where)):
+                continue
             for body in (
                 document.body for document in manifest_parser.parse_objects(content, where)
             ):

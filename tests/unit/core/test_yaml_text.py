@@ -34,7 +34,7 @@ def test_a_file_that_is_not_utf_8_is_an_error(tmp_path: Path) -> None:
 
     with pytest.raises(YamlError) as raised:
         yaml_text.read(tmp_path / "a")
-    assert says(raised.value, 2, 4, "UTF-8")
+    assert says(raised.value, 2, "UTF-8")
 
 
 def test_a_text_that_is_nested_too_deeply_is_an_error() -> None:

@@ -123,7 +123,7 @@ def test_a_file_that_is_not_text_is_refused(tmp_path: Path) -> None:
     file = write(tmp_path, "")
     file.path.write_bytes(b"config: \xff")
 
-    assert says(problem(file), "stacks/Pulumi.prod.yaml", 1, 9, "UTF-8")
+    assert says(problem(file), "stacks/Pulumi.prod.yaml", 1, "UTF-8")
 
 
 def test_a_file_that_cannot_be_opened_is_refused(tmp_path: Path) -> None:

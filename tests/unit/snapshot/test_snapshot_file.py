@@ -140,18 +140,21 @@ def test_a_written_file_can_be_read(tmp_path: Path) -> None:
     [
         (b"", "snap.json:1"),
         (b'{"kind":\n"pic', "snap.json:2"),
-        (b"\xff\xfe\xff", "snap.json"),
         (b"[" * 200_000, "snap.json"),
         (b"3", "snap.json"),
         (b'{"kind": "List"}', "snap.json"),
         (b'{"kind": "pic snapshot"}', "snap.json"),
     ],
-    ids=["empty", "cut", "binary", "deep", "number", "other kind", "no version"],
+    ids=["empty", "cut", "deep", "number", "other kind", "no version"],
 )
 def test_a_file_that_is_not_a_snapshot_is_refused(
     tmp_path: Path, content: bytes, place: str
 ) -> None:
     assert says(problem(tmp_path, content), place, NEXT_STEP)
+
+
+def test_a_file_that_is_no_text_is_refused_with_its_line(tmp_path: Path) -> None:
+    assert says(problem(tmp_path, b"{\n\xff}"), "snap.json:2", "UTF-8")
 
 
 KINDS = ("objects", "ConfigMap", "Ingress", "HTTPRoute", "Service", "PangolinResource")

@@ -35,7 +35,7 @@ NOT_NEEDED = {
     # For a pass of the engine.
     *("pulumi", "pulumi_kubernetes", "grpc", "asyncio", "semver"),
     # For some backends and clusters.
-    *("kubernetes", "obstore", "psycopg"),
+    *("kubernetes", "obstore", "psycopg", "python_socks"),
     # For some hosts and paths.
     *("idna", "publicsuffixlist", "re2"),
     # For other verbs.
