@@ -1,25 +1,33 @@
 """Tests what pic says to a SOCKS 5 proxy, and what it makes of the answers."""
 
 import socket
+from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import urlsplit
 
 import pytest
 
-from pic.cluster import proxies
+from pic.cluster.endpoint import _connect_through_socks
 
 BOUND = b"\5\0\0\1" + bytes(6)
 CONNECT, NAME, PORT = b"\5\1\0", b"\3\x08api.test", (6443).to_bytes(2)
 
 
+def answer_once(server, answers):
+    connection, _ = server.accept()
+    with connection, connection.makefile("rb") as received:
+        connection.sendall(answers)
+        connection.shutdown(socket.SHUT_WR)
+        return received.read()
+
+
 def open_tunnel(answers, login="", host="api.test"):
     """Return what a proxy with these answers has received, and what is left to read of them."""
-    link, proxy = socket.socketpair()
-    with link, proxy:
-        proxy.sendall(answers)
-        proxy.shutdown(socket.SHUT_WR)
-        proxies.open_socks_tunnel(link, urlsplit(f"socks5://{login}proxy"), host, 6443)
-        link.shutdown(socket.SHUT_WR)
-        return proxy.recv(1024), link.recv(1024)
+    with socket.create_server(("127.0.0.1", 0)) as server, ThreadPoolExecutor() as threads:
+        received = threads.submit(answer_once, server, answers)
+        proxy = urlsplit(f"socks5://{login}127.0.0.1:{server.getsockname()[1]}")
+        with _connect_through_socks(proxy, host, 6443, 60) as link:
+            left = link.recv(1024)
+        return received.result(), left
 
 
 @pytest.mark.parametrize(
