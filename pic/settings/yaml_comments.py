@@ -1,6 +1,10 @@
 """Copies the comments of a YAML text into a new version of it, since PyYAML drops them. No I/O.
 
-A comment belongs to the key or list item in its line, or else to the next one.
+A comment belongs to the key or list item in its line, or else to the next one. It goes where
+that entry goes, and disappears with it.
+
+ruamel.yaml does not do this job. It attaches a comment to the entry above, and writes a stack id
+such as `1234567890e12345` back as `.inf`.
 """
 
 from collections import defaultdict
@@ -15,18 +19,15 @@ from pic.core.yaml_text import KeyPath, YamlError
 def copy_comments(old: str, new: str) -> str:
     """Return `new` with the comments and empty lines of `old`. Both must be valid YAML."""
     lines = new.splitlines()
-    new_numbers = dict(_locate_entries(new))
-    moved_to: dict[int, int] = {}
-    for path, number in _locate_entries(old):
-        if path in new_numbers:
-            moved_to.setdefault(number, new_numbers[path])
-
+    moved_to, removed = _match_lines(old, new)
     above: dict[int, list[str]] = defaultdict(list)
     waiting: list[str] = []
     for number, (content, comment) in enumerate(_split_lines(old)):
         if number in moved_to:
             above[moved_to[number]] += waiting
             lines[moved_to[number]] += comment
+            waiting = []
+        elif number in removed:
             waiting = []
         elif not content:
             waiting.append(comment)
@@ -40,6 +41,19 @@ def copy_comments(old: str, new: str) -> str:
         return text if yaml_text.parse(text) == yaml_text.parse(new) else new
     except YamlError:
         return new
+
+
+def _match_lines(old: str, new: str) -> tuple[dict[int, int], set[int]]:
+    """Return the new line of each old line with an entry, and the lines of removed entries."""
+    new_numbers = dict(_locate_entries(new))
+    moved_to: dict[int, int] = {}
+    removed: set[int] = set()
+    for path, number in _locate_entries(old):
+        if path in new_numbers:
+            moved_to.setdefault(number, new_numbers[path])
+        else:
+            removed.add(number)
+    return moved_to, removed
 
 
 def _split_lines(text: str) -> Iterator[tuple[str, str]]:
@@ -71,7 +85,16 @@ def _locate_entries(text: str) -> Iterator[tuple[KeyPath, int]]:
                 waiting.append(((*path, str(key.value)), value))
         elif isinstance(node, yaml.SequenceNode):
             for position, item in enumerate(node.value):
-                # A host keeps its comment if another one is sorted in before it.
-                name = item.value if isinstance(item, yaml.ScalarNode) else str(position)
+                name = _name_item(item) or str(position)
                 yield (*path, name), item.start_mark.line
                 waiting.append(((*path, name), item))
+
+
+def _name_item(item: yaml.Node) -> str:
+    """Return what tells a list item from its siblings at any position; empty if nothing does.
+
+    For a map, that is its first value, such as the class of a controller.
+    """
+    if isinstance(item, yaml.MappingNode) and item.value:
+        _, item = item.value[0]
+    return str(item.value) if isinstance(item, yaml.ScalarNode) else ""
