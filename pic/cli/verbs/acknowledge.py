@@ -29,7 +29,7 @@ def add(verbs: common.Verbs) -> None:
         "A digest from an Event or from the log may be newer than the watcher's status. pic stores"
         " it with a warning. If several watchers share the namespace, name one with --stack.\n\n"
         "This command works from any folder, with only a kubeconfig. You need the permissions to"
-        " list and create ConfigMaps in the watcher's namespace. Without a watcher, approve a"
+        " list and create ConfigMaps in the register's namespace. Without a watcher, approve a"
         f" change with {pic} up --acknowledge.",
         f"  {pic} acknowledge 3f1c9a5d0e77b2a4\n"
         f"  {pic} acknowledge --watcher platform --config context=prod 3f1c9a5d0e77b2a4",
