@@ -24,6 +24,7 @@ ProxyLoginLost: A route has lost its login or another filter at your controller 
 RecordLeft: An unused record stays in Pi-hole, because another stack with the same pic:stackId also has it.
 RecordTakenOver: pic replaces a record that this stack did not create, as pic:piholeTakeOver allows.
 RegisterFull: A ConfigMap of pic's register has no room for a new host or a larger entry.
+NoPathServes: The sources of a host have closed each path that it served, so pic blocks it.
 RuleConflict: The different `rules` of one host would together admit nobody, so pic refuses or blocks the host.
 RulesOnlyAllow: The host has no login and only `allow` rules, which keep nobody out.
 SchemeGuess: A port has the number 443 or a name such as https, but Pangolin connects to it with plain HTTP.

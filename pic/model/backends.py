@@ -14,6 +14,13 @@ from pic.core.json_values import Raw, as_int, as_str
 # Stands for a named port of a Service that the files of a review lack. It is never deployed.
 UNKNOWN_PORT = 0
 
+# The backend of a closed path, at which the site refuses each connection. A disabled backend would
+# not do, since Pangolin then gives its requests to a shorter path. A name would not either, since a
+# search domain can complete it.
+CLOSED_ADDRESS = ("127.0.0.1", 1)
+# Reports show this in place of that address.
+CLOSED = "closed"
+
 # The scheme that each value of `appProtocol` and of the annotation `backend-scheme` stands for, in
 # lower case. The values below kubernetes.io are those of Kubernetes, and the others those that
 # people write. WebSockets begin as HTTP requests.
@@ -122,6 +129,16 @@ class Backend:
     health: HealthCheck | None = None
     site: int = 0
     enabled: bool = True
+
+    @property
+    def is_closed(self) -> bool:
+        """Whether it only keeps the requests for its path away from other backends."""
+        return (self.ip, self.port) == CLOSED_ADDRESS
+
+    @property
+    def address(self) -> str:
+        """Its address and port as a report shows them."""
+        return CLOSED if self.is_closed else f"{self.ip}:{self.port}"
 
 
 # The JSON key of each field that says which requests go where.

@@ -514,6 +514,14 @@ class Reason(StrEnum):
         "Nothing, if another stack has taken over the object. Otherwise delete it with kubectl if"
         " nothing needs it. Until then its host stays exposed.",
     )
+    NO_PATH_SERVES = _declare_warning(
+        "NoPathServes",
+        "The sources of an exposed host have closed or dropped each path that it served, for"
+        " example because a ReferenceGrant was deleted. pic blocks the host, and keeps its resource"
+        " and its backends. pic status fails until a path serves again.",
+        "Correct or approve what the other warnings of the host name, which ends the block. If the"
+        " host should go, delete its Ingress or route.",
+    )
     NO_PATHS = _declare_warning(
         "NoPaths",
         "A rule has no paths and the Ingress has no default backend.",

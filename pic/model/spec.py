@@ -91,6 +91,11 @@ class Spec:
     access: Access = NO_ACCESS
 
     @property
+    def serving(self) -> tuple[Backend, ...]:
+        """The backends without those of closed paths."""
+        return tuple(backend for backend in self.targets if not backend.is_closed)
+
+    @property
     def policy(self) -> AccessPolicy:
         """Who gets into the host according to this spec alone."""
         sso = bool(self.http.sso)

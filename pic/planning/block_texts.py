@@ -11,6 +11,7 @@ from pic.model.notices import Problem, Reason
 BLOCKING_REASONS = (
     Reason.PROTECTION_MISSING,
     Reason.RULE_CONFLICT,
+    Reason.NO_PATH_SERVES,
     Reason.ALLOW_LIST_BYPASSED,
     Reason.UNKNOWN_FILTER,
     Reason.HOST_FAILED,

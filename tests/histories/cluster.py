@@ -18,6 +18,7 @@ KINDS = {
     "httproutes": "HTTPRoute",
     "gateways": "Gateway",
     "gatewayclasses": "GatewayClass",
+    "referencegrants": "ReferenceGrant",
     "securitypolicies": "SecurityPolicy",
     "ingressroutes": "IngressRoute",
     "pangolinorganizations": "PangolinOrganization",

@@ -1,5 +1,7 @@
 what: Of paths that are equal after translation the first one wins, even if its backend is broken.
 area: paths
+settings: {targets: [pangolin-api]}
+schema: api
 manifests: |
   apiVersion: networking.k8s.io/v1
   kind: Ingress
@@ -35,28 +37,18 @@ plan:
     owners:
     - {namespace: shop, name: web}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web
+    labels: {pic.ingress.k8s.io/name: web, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web}
     spec:
       enabled: true
       name: a.example.net
       protocol: http
       tunnelRef: {name: default}
-      httpConfig:
-        domainName: example.net
-        subdomain: a
-        sso: false
-        blockAccess: false
+      httpConfig: {domainName: example.net, subdomain: a, sso: false, blockAccess: false}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
-        path: ^/bar(/|$)
-        pathMatchType: regex
-        priority: 110
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http, path: ^/bar(/|$), pathMatchType: regex,
+        priority: 110}
+      - {ip: 127.0.0.1, port: 1, method: http, path: ^/foo(/|$), pathMatchType: regex, priority: 110}
   records: []
   notices:
   - level: Warning

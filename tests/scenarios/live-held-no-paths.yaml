@@ -1,4 +1,4 @@
-what: A live host is held while its rule has no paths.
+what: A live host is kept, and blocked, while its rule has no paths.
 area: holding
 stack: prod
 live: |
@@ -45,28 +45,27 @@ plan:
     owners:
     - {namespace: shop, name: web}
     held: true
-    labels:
-      pic.ingress.k8s.io/name: web
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.prod
-      pic.ingress.k8s.io/uid: uid-web
+    labels: {pic.ingress.k8s.io/name: web, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.prod,
+      pic.ingress.k8s.io/uid: uid-web}
     spec:
       enabled: true
       name: a.example.net
       protocol: http
       tunnelRef: {name: default}
-      httpConfig:
-        domainName: example.net
-        subdomain: a
-        sso: false
-        blockAccess: false
+      httpConfig: {domainName: example.net, subdomain: a, sso: false, blockAccess: true}
       targets:
-      - ip: old.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: old.shop.svc.cluster.local, port: 80, method: http}
   records: []
   notices:
   - level: Warning
+    reason: NoPathServes
+    object: {kind: Ingress, namespace: shop, name: web}
+    host: a.example.net
+  - level: Warning
     reason: NoPaths
+    object: {kind: Ingress, namespace: shop, name: web}
+    host: a.example.net
+  - level: Warning
+    reason: TargetCannot
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net

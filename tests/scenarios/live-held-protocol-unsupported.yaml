@@ -56,7 +56,7 @@ live: |
       sso: false
       blockAccess: false
     targets:
-    - {ip: old.shop.svc.cluster.local, port: 80, method: http}
+    - {ip: old.shop.svc.cluster.local, port: 80, method: http, path: '^/b(/|$)', pathMatchType: regex, priority: 106}
 plan:
   version: 1
   resources:
@@ -66,25 +66,17 @@ plan:
     owners:
     - {namespace: shop, name: web}
     held: true
-    labels:
-      pic.ingress.k8s.io/name: web
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.prod
-      pic.ingress.k8s.io/uid: uid-web
+    labels: {pic.ingress.k8s.io/name: web, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.prod,
+      pic.ingress.k8s.io/uid: uid-web}
     spec:
       enabled: true
       name: a.example.net
       protocol: http
       tunnelRef: {name: default}
-      httpConfig:
-        domainName: example.net
-        subdomain: a
-        sso: false
-        blockAccess: false
+      httpConfig: {domainName: example.net, subdomain: a, sso: false, blockAccess: false}
       targets:
-      - ip: old.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: old.shop.svc.cluster.local, port: 80, method: http, path: ^/b(/|$), pathMatchType: regex,
+        priority: 106}
   records: []
   notices:
   - level: Warning

@@ -1,6 +1,8 @@
-what: A new host is declared without the path of a missing Service. It is not declared if no other path
-  is left.
+what: A new host is declared with the path of a missing Service closed. It is not declared if no other
+  path is left.
 area: backends
+settings: {targets: [pangolin-api]}
+schema: api
 manifests: |
   apiVersion: networking.k8s.io/v1
   kind: Ingress
@@ -42,25 +44,17 @@ plan:
     owners:
     - {namespace: shop, name: web}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web
+    labels: {pic.ingress.k8s.io/name: web, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web}
     spec:
       enabled: true
       name: a.example.net
       protocol: http
       tunnelRef: {name: default}
-      httpConfig:
-        domainName: example.net
-        subdomain: a
-        sso: false
-        blockAccess: false
+      httpConfig: {domainName: example.net, subdomain: a, sso: false, blockAccess: false}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: 127.0.0.1, port: 1, method: http, path: ^/api(/|$), pathMatchType: regex, priority: 110}
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http}
   records: []
   notices:
   - level: Warning

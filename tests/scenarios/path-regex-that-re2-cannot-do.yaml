@@ -1,5 +1,5 @@
-what: A regular expression that RE2 does not support or that does not compile is refused. The other
-  paths are exposed.
+what: A regular expression that RE2 does not support or that does not compile refuses its new host,
+  because another path would get its requests.
 area: paths
 manifests: |
   apiVersion: networking.k8s.io/v1
@@ -32,32 +32,7 @@ manifests: |
           backend: {service: {name: web, port: {number: 80}}}
 plan:
   version: 1
-  resources:
-  - host: a.example.net
-    namespace: shop
-    name: pic-shop-web-6d208acc
-    owners:
-    - {namespace: shop, name: web}
-    held: false
-    labels:
-      pic.ingress.k8s.io/name: web
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web
-    spec:
-      enabled: true
-      name: a.example.net
-      protocol: http
-      tunnelRef: {name: default}
-      httpConfig:
-        domainName: example.net
-        subdomain: a
-        sso: false
-        blockAccess: false
-      targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+  resources: []
   records: []
   notices:
   - level: Warning

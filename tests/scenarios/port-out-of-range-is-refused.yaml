@@ -1,5 +1,7 @@
 what: A port is refused outside of 1 to 65535, even if no Services were read.
 area: backends
+settings: {targets: [pangolin-api]}
+schema: api
 manifests: |
   apiVersion: networking.k8s.io/v1
   kind: Ingress
@@ -28,28 +30,18 @@ plan:
     owners:
     - {namespace: shop, name: web}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web
+    labels: {pic.ingress.k8s.io/name: web, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web}
     spec:
       enabled: true
       name: a.example.net
       protocol: http
       tunnelRef: {name: default}
-      httpConfig:
-        domainName: example.net
-        subdomain: a
-        sso: false
-        blockAccess: false
+      httpConfig: {domainName: example.net, subdomain: a, sso: false, blockAccess: false}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 65535
-        method: http
-        path: ^/b(/|$)
-        pathMatchType: regex
-        priority: 106
+      - {ip: 127.0.0.1, port: 1, method: http, path: ^/a(/|$), pathMatchType: regex, priority: 106}
+      - {ip: web.shop.svc.cluster.local, port: 65535, method: http, path: ^/b(/|$), pathMatchType: regex,
+        priority: 106}
   records: []
   notices:
   - level: Warning

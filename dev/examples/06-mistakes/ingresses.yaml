@@ -63,7 +63,7 @@ spec:
         paths:
           - {path: /, pathType: Prefix, backend: {service: {name: app, port: {name: metrics}}}}
 ---
-# BackendNotFound: pic leaves out the path and exposes the host.
+# BackendNotFound: the Integration API closes the path. An operator cannot, so pic refuses the host.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

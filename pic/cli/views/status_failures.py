@@ -39,10 +39,8 @@ def _find_causes(
 ) -> Iterator[tuple[str, str]]:
     """Yield each host that fails the status, with a cause. The most telling causes come first."""
     for row in report.rows:
-        if any(problem.risk is Risk.NOT_IN_FORCE for problem in row.risks):
-            yield _name_row(row), "a protection is not in force"
-        elif row.risks:
-            yield _name_row(row), "a protection cannot be verified"
+        if cause := _find_cause_of_live_host(row):
+            yield _name_row(row), cause
     for host in asked:
         if cause := _find_cause_of_unexposed_host(host):
             yield str(host["host"] or f"{host['namespace']}/{host['ingress']}"), cause
@@ -52,6 +50,16 @@ def _find_causes(
         if row.readiness is not ReadyState.READY:
             state = "in error" if row.readiness is ReadyState.ERROR else "pending"
             yield _name_row(row), f"a host is {state}"
+
+
+def _find_cause_of_live_host(row: StatusRow) -> str:
+    """Return why a live host fails the status, if that says more than its state; else empty."""
+    if any(problem.risk is Risk.NOT_IN_FORCE for problem in row.risks):
+        return "a protection is not in force"
+    if row.risks:
+        return "a protection cannot be verified"
+    has_no_path = any(problem.reason == Reason.NO_PATH_SERVES for problem in row.problems)
+    return "no path of a host serves" if has_no_path else ""
 
 
 def _find_cause_of_unexposed_host(host: Json) -> str:

@@ -290,11 +290,10 @@ def _list_unexposed_hosts(context: RunContext) -> list[Json]:
         f"the register has it, but its resource is missing. {wording.format_sentence(Deploy())}"
     )
     hosts = list(accounts.serialise_unexposed_hosts(context.plan, context.changes))
-    # A host that lacks its protection is blocked without any hold, and its own row says so.
-    unprotected = {
-        notice.host for notice in context.plan.notices if notice.reason is Reason.PROTECTION_MISSING
-    }
-    kept_down = context.kept_down - unprotected
+    # These hosts are blocked without any hold, and their own rows say so.
+    causes = (Reason.PROTECTION_MISSING, Reason.NO_PATH_SERVES)
+    blocked = {notice.host for notice in context.plan.notices if notice.reason in causes}
+    kept_down = context.kept_down - blocked
     for host in hosts:
         if host["state"] == Ending.HELD and host["host"] in kept_down:
             host.update(down=True)
@@ -363,7 +362,7 @@ def _format_unexposed_hosts(hosts: Sequence[Json], kept: Collection[str], width:
         return ""
     lines = ["Hosts that are not exposed as their Ingress asks:", render_rows(rows, width)]
     if any(row.cells["STATE"] == accounts.KEPT for row in rows):
-        lines.append("A kept host changes only to gain protection until you fix its source.")
+        lines.append("Until you fix its source, a kept host only gains protection or loses paths.")
     return "\n".join(lines)
 
 

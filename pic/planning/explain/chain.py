@@ -183,7 +183,7 @@ class Chains:
         if not live.spec.targets:
             yield Step(Link.SERVICE, State.NOT_CHECKED, "pic sees no backend to follow")
         protocol = live.port.protocol.upper() if live.port else "TCP"
-        for backend in live.spec.targets:
+        for backend in live.spec.serving:
             yield from self._services.check_address(backend, protocol)
 
 

@@ -45,6 +45,7 @@ from pic.planning.hosts.routes import Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.keys import REQUIRE_LOGIN, SECRET_REFS
+from pic.planning.sources.paths import describe_path
 from pic.planning.sources.selection import Selected
 from pic.settings.parse import Settings
 
@@ -481,6 +482,10 @@ class Explainer:
             if is_default_scheme and origin == wording.name_setting("backendScheme"):
                 origin = DEFAULT
             yield PathFact(route.written, route.ingress.about, origin, backend=route.backend)
+        for written, _ in routing.closed if routing.can_close else ():
+            if written.closed.path:
+                where = describe_path(written.path)
+                yield PathFact(where, written.claim.ingress.about, backend=written.closed)
         for ingress, problem in routing.broken:
             yield PathFact("", ingress.about, problem=problem.message)
 

@@ -26,7 +26,7 @@ def trace_through_proxy(
     object.
     """
     noun = virtual_host.proxy.noun
-    for proxy_backend in live.spec.targets:
+    for proxy_backend in live.spec.serving:
         # The last step says how far a request gets.
         *_, last = services.check_address(proxy_backend)
         yield replace(last, link=Link.PROXY, message=f"at the {noun}, {last.message}")

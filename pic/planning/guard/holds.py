@@ -320,6 +320,7 @@ def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: b
             labels=resource.labels,
             tenants=resource.tenants,
             requires_login=resource.requires_login,
+            spec=replace(kept.spec, targets=resource.waiting_backends or kept.spec.targets),
         )
     spec = kept.spec
     if is_private == bool(spec.access.private):

@@ -239,18 +239,21 @@ class HostSubject:
         """Return the live and the planned spec if the host loses a backend or a site; else None.
 
         A site is a network that Pangolin reaches through a tunnel. A host that only gains a backend
-        or a site needs no approval.
+        or a site needs no approval. Neither does a path that is closed or dropped, since that would
+        not wait for one. So the old spec has the backends that a hold leaves.
         """
         if self.live is None or self.planned is None or self.planned.kept:
             return None
         if self.has_former_backend:
             return None  # its move has passed the guard, and only has to be finished
-        old = self.live.spec
+        old = replace(
+            self.live.spec, targets=self.planned.waiting_backends or self.live.spec.targets
+        )
         new = self.planned.spec
         loses_site = False
         if old.tunnel and new.tunnel:
             loses_site = not set(old.tunnel.sites).issubset(new.tunnel.sites)
-        lost_backends = set(map(_ADDRESS, old.targets)) - set(map(_ADDRESS, new.targets))
+        lost_backends = set(map(_ADDRESS, old.serving)) - set(map(_ADDRESS, new.targets))
         if loses_site or lost_backends:
             return old, new
         return None

@@ -5,7 +5,7 @@ not exist yet. pic then blocks the host in Pangolin, or does not publish it if i
 so whenever the protection is missing, for example because an annotation is misspelt, or because a
 new list of rules is *held*. A held change is not deployed until a user approves it. A host also
 gets this block if its sources (its Ingresses or HTTPRoutes) have rules that would together refuse
-everyone.
+everyone, or have closed each path that it serves.
 
 The code calls such a host `withheld`. The register, where pic keeps an entry for each host between
 runs, stores the access that the host would have without the block. So the block ends with its
@@ -85,7 +85,7 @@ class TemporaryBlocks:
                 continue
             builder.resources[name] = self._keep_login_requirement(host, resource)
             if name not in builder.withheld:
-                self._block_if_unprotected(host, builder.resources[name])
+                self._block_if_needed(host, builder.resources[name])
             if name in admitting_nobody:
                 self._block_for_empty_whitelist(host)
         self._warn_of_absent_logins(hosts)
@@ -139,8 +139,8 @@ class TemporaryBlocks:
             self._withhold_host(host)
             self._warn_of_missing_protection(host, ProtectionRequest(host.about, cause))
 
-    def _block_if_unprotected(self, host: HostSubject, resource: Resource) -> None:
-        """Block one host if it would be open against the will of its sources."""
+    def _block_if_needed(self, host: HostSubject, resource: Resource) -> None:
+        """Block one host if it may serve no path, or lacks a protection."""
         # While the host's move to another namespace is held or has failed, the annotations of the
         # new namespace do not count.
         planned = self._planned.get(host.id)
@@ -149,6 +149,19 @@ class TemporaryBlocks:
         other_sources = self._list_other_sources(host, resource, is_claimed=planned is not None)
         if _has_lasting_block(host, resource, planned, other_sources):
             return
+        if planned and resource.kept and planned.waiting_backends == ():
+            self._block_without_paths(host)
+        else:
+            self._block_if_unprotected(host, resource, planned, other_sources)
+
+    def _block_if_unprotected(
+        self,
+        host: HostSubject,
+        resource: Resource,
+        planned: Resource | None,
+        other_sources: Sequence[tuple[Ingress, IngressOptions]],
+    ) -> None:
+        """Block one host if it would be open against the will of its sources."""
         requested = self._desired.requested_access.get(planned.key) if planned else None
         if requested and requested.rule_conflict:
             self._withhold_host(host)  # Planning has warned of the conflict.
@@ -171,6 +184,17 @@ class TemporaryBlocks:
         # host would be open and pic has not read all its sources.
         if resource.spec.policy.blocked or (is_unsure and host.entry.withheld and is_open(policy)):
             self._withhold_host(host)
+
+    def _block_without_paths(self, host: HostSubject) -> None:
+        """Block a host whose sources allow none of its live paths, and warn of that."""
+        self._withhold_host(host)
+        if host.id in self._builder.withheld:
+            cause = (
+                "its sources have closed or dropped each path that it served. Correct or approve"
+                " what the other warnings name"
+            )
+            problem = block_texts.make_block_problem(Reason.NO_PATH_SERVES, host.id, cause)
+            self._notices.put(problem.to_notice(host.about))
 
     def _list_other_sources(
         self, host: HostSubject, resource: Resource, *, is_claimed: bool

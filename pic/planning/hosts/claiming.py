@@ -35,6 +35,7 @@ def collect_claims(
     # of its namespace has claimed the host.
     for planner in reversed(load_optional_planners(settings)):
         of_hosts += planner.collect_claims(snapshot, reader)
+    of_hosts += reader.select_guessed_claims(of_hosts)
     of_ports: list[Claim] = []
     if names.SERVICE in {source.kind for source in snapshot.ingresses + snapshot.unreadable}:
         from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - keeps the watcher small

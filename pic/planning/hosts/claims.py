@@ -111,6 +111,8 @@ class Claim(HostOrPort):
         rule_host: The host of the rule, before annotations move it.
         basis: What decided the base domain; None for a claim that only keeps a live host.
         by_wildcard: The source is a wildcard route. It only protects the host of another route.
+        has_all_paths: Whether `paths` are all that the source asks for at the host. A route that
+            the spec of its Gateway refuses asks for none.
     """
 
     host: str
@@ -126,6 +128,7 @@ class Claim(HostOrPort):
     rule_host: str = ""
     basis: DomainBasis | None = None
     by_wildcard: bool = False
+    has_all_paths: bool = False
 
     @property
     def organization(self) -> Organization | None:
@@ -348,6 +351,7 @@ class ClaimReader:
         self.gateways: dict[Key, set[str]] = defaultdict(set)
         self.closed_ports: set[Key] = set()
         self.named_by: dict[str, list[Ingress]] = defaultdict(list)
+        self._guessed_claims: list[Claim] = []
 
     def _refuse_host(self, ingress: Ingress, host: str, problem: Problem) -> None:
         """Note that a source does not get a host, and warn the source."""
@@ -443,14 +447,48 @@ class ClaimReader:
         # A source without live hosts has nothing to keep, so its hosts are reported as refused.
         if not self._list_live_objects(ingress):
             self.refused += (RefusedClaim(ingress, host, problem) for host in by_host)
-        yield from self._make_waiting_claims(ingress, options, problem)
+        yield from self._make_waiting_claims(ingress, options, problem, by_host)
 
     def _make_waiting_claims(
-        self, ingress: Ingress, options: IngressOptions, error: Problem
+        self,
+        ingress: Ingress,
+        options: IngressOptions,
+        error: Problem,
+        by_host: Mapping[str, Sequence[IngressPath]] = {},
     ) -> Iterator[Claim]:
-        """Yield a claim with an error for each live host of a source, which keeps it as it is."""
-        for live in self._list_live_objects(ingress):
-            yield Claim(live.host, ingress, options=options, error=error)
+        """Yield a claim with an error for each live host of a source, which keeps it as it is.
+
+        pic cannot tell the source's public hosts. So it also notes a guess for each host that the
+        source has shared, or that one of its rules names. `by_host` has the paths of those rules.
+        """
+
+        def make_claim(host: str) -> Claim:
+            paths = tuple(by_host.get(host, ()))
+            return Claim(
+                host, ingress, options=options, error=error, paths=paths, has_all_paths=bool(paths)
+            )
+
+        live_hosts = [live.host for live in self._list_live_objects(ingress)]
+        guessed = {*by_host, *self.inventory.find_registered_hosts(ingress)}.difference(live_hosts)
+        self._guessed_claims += map(make_claim, sorted(guessed))
+        yield from map(make_claim, live_hosts)
+
+    def select_guessed_claims(self, claims: Iterable[Claim]) -> list[Claim]:
+        """Return the guessed claims on the hosts that another source of their namespace claims.
+
+        Without them, the paths of that other source would get the requests for theirs.
+        """
+        if not self._guessed_claims:
+            return []
+        sources: dict[Key, set[Key]] = defaultdict(set)
+        for claim in claims:
+            sources[claim.ingress.home, claim.host].add(claim.ingress.key)
+        return [
+            guess
+            for guess in self._guessed_claims
+            if (others := sources[guess.ingress.home, guess.host])
+            and guess.ingress.key not in others
+        ]
 
     def _list_live_objects(self, ingress: Ingress) -> Sequence[LiveResource]:
         """Return the live objects that belong to a source, or to its Gateway."""
@@ -519,6 +557,9 @@ class ClaimReader:
             public_name = build_public_host(domain, subdomain) if options.renames_hosts else host
         except names.UnusableHostError as error:
             self._refuse_invalid_host(ingress, host, error)
+            problem = self.refused[-1].problem
+            guess = Claim(host, ingress, options=options, paths=paths, error=problem)
+            self._guessed_claims.append(replace(guess, has_all_paths=True))
             return
         # If annotations move a host, the result depends on the base domain. That is uncertain while
         # the tunnel is unusable or no verified domain covers the host, so the live hosts stay.
@@ -541,6 +582,7 @@ class ClaimReader:
             error=options.unusable or selected.errors.get(host),
             rule_host=host,
             basis=basis,
+            has_all_paths=True,
         )
 
     def _choose_tunnel(self, selected: Selected, host: str) -> ResolvedTunnel | Problem:

@@ -33,7 +33,7 @@ class LiveAddresses:
 
     def can_await_setting(self, routing: Routes) -> bool:
         """Say whether a host with a refused ExternalName stays as it is until that is allowed."""
-        backends = self._live.spec.targets
+        backends = self._live.spec.serving
         if not backends:
             return False
         machines = [backend for backend in backends if not self._is_service(backend)]
@@ -48,7 +48,7 @@ class LiveAddresses:
 
     def find_withdrawal(self, entry: HostEntry | None) -> Problem | None:
         """Return a problem if the host leads only to machines that are no longer allowed."""
-        backends = self._live.spec.targets
+        backends = self._live.spec.serving
         namespaces = set(self._namespaces)
         if self._has_route:
             # A broken route may no longer name the namespace whose Service it has led to.

@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pic.model import formats, names, reach
-from pic.model.backends import Backend, MatchType, RewriteType
+from pic.model.backends import CLOSED, Backend, MatchType, RewriteType
 from pic.model.notices import Ref, make_digest
 from pic.model.pass_through import HOST_HEADER
 from pic.model.plan import Resource
@@ -114,9 +114,10 @@ def _find_dropped_routes(
     before: Iterable[PathRoute], after: Collection[PathRoute]
 ) -> list[PathRoute]:
     """Return the old routes whose path `after` lacks, unless another path has their backend."""
-    kept = {_make_path_key(route.match) for route in after}
+    kept = {_make_path_key(route.match) for route in after if route.backend != CLOSED}
     lost = reach.find_gained_routes(after, align_prefixes(before, after))
-    return [route for route in lost if _make_path_key(route.match) not in kept]
+    served = (route for route in lost if route.backend != CLOSED)
+    return [route for route in served if _make_path_key(route.match) not in kept]
 
 
 def _make_path_key(match: PathMatch) -> tuple[MatchKind, str]:
@@ -147,7 +148,8 @@ def align_prefixes(before: Iterable[PathRoute], after: Collection[PathRoute]) ->
 def _find_gained_routes(
     before: Iterable[PathRoute], after: Collection[PathRoute]
 ) -> list[PathRoute]:
-    return reach.find_gained_routes(align_prefixes(before, after), after)
+    gained = reach.find_gained_routes(align_prefixes(before, after), after)
+    return [route for route in gained if route.backend != CLOSED]
 
 
 def build_path_routes(
@@ -189,7 +191,8 @@ def build_path_routes(
                 name = formats.format_service_backend(*service, backend.port)
             if by_scheme and backend.method is not None and backend.method != "http":
                 name += formats.format_scheme_suffix(backend.method)
-            routes.append(PathRoute(match, name + _describe_rewrite(backend, match), priority))
+            name = CLOSED if backend.is_closed else name + _describe_rewrite(backend, match)
+            routes.append(PathRoute(match, name, priority))
     return routes
 
 
@@ -198,7 +201,7 @@ def build_pathless_routes(backends: Iterable[Backend], snapshot: Snapshot) -> li
 
     Pangolin's list does not show the paths of a host, so only the addresses count.
     """
-    pathless = {Backend(backend.ip, backend.port) for backend in backends}
+    pathless = {Backend(backend.ip, backend.port) for backend in backends if not backend.is_closed}
     # These backends have the default site 0. Their addresses are read as those of the cluster.
     return build_path_routes(pathless, snapshot, cluster_sites=[0])
 

@@ -53,6 +53,7 @@ def build_desired_state(
         now=snapshot.now,
         crd=describe_crd(on_cluster=bool(snapshot.cluster_id)),
         narrower=Narrower(request, rules, claims),
+        snapshot=snapshot,
         sees_dashboard=request.knows_logins and snapshot.published is not None,
     )
     hosts = list(_merge_hosts(claims, request, merger))

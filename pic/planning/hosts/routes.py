@@ -1,16 +1,18 @@
 """Collects the routes of one public host: every path of its claims with its backend.
 
 The first of equal paths wins, in the order of the claims. A path whose backend cannot be used is
-left out, and `pic.planning.hosts.merge` decides what that means for the host.
+closed, so that no other path gets its requests. `pic.planning.hosts.merge` decides whether the host
+has to wait instead.
 """
 
 from collections import defaultdict
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple, assert_never
 
 from pic.core import wording
 from pic.core.text import describe_unfilled
-from pic.model.backends import Backend
+from pic.model.backends import CLOSED_ADDRESS, Backend
 from pic.model.ingress import (
     Ingress,
     IngressBackend,
@@ -37,10 +39,6 @@ from pic.planning.sources.foreign.table import Topic
 from pic.planning.sources.paths import PangolinMatch, PathSyntax
 
 _MOST_PATHS_NAMED = 3
-_OTHER_PATH_GETS_REQUESTS = (
-    "If the host is exposed without this path, any other path that matches, such as /, gets the"
-    " requests"
-)
 
 
 class Route(NamedTuple):
@@ -58,24 +56,54 @@ class Route(NamedTuple):
     scheme_origin: str = ""
 
 
+class WrittenPath(NamedTuple):
+    """A path that a source has won, and that Pangolin can match.
+
+    Attributes:
+        closed: The backend that would close it.
+    """
+
+    path: IngressPath
+    claim: Claim
+    closed: Backend
+
+
 @dataclass(slots=True)
 class Routes:
     """The routes of one host.
 
     Attributes:
+        can_close: Whether the target can close a path. An operator pools all backends of a host.
         routes: The usable ones, in the order of the claims and their paths.
-        broken: The paths that are missing, each with its problem.
+        broken: The paths that have a mistake, each with its problem.
+        written: The paths that Pangolin can match, whether or not their backends are usable.
+        closed: Those without a usable backend, each with the reason of its mistake, if it has one.
+        has_unreadable_path: Whether Pangolin cannot match a path, so that pic cannot close it.
     """
 
     host: str
     resolver: Resolver
     notices: NoticeLog
+    can_close: bool = True
     routes: list[Route] = field(default_factory=list)
     broken: list[tuple[Ingress, Problem]] = field(default_factory=list)
+    written: list[WrittenPath] = field(default_factory=list)
+    closed: list[tuple[WrittenPath, Reason | None]] = field(default_factory=list)
+    has_unreadable_path: bool = False
     _taken: dict[tuple[str | None, str | None], Ingress] = field(default_factory=dict)
     _expressions: dict[str, int] = field(default_factory=dict)
     _first_claims: dict[tuple[str, str], Claim] = field(default_factory=dict)
     _defaulted: bool = False
+
+    def add_claims(self, claims: Sequence[Claim]) -> None:
+        """Add the paths of claims, and then their default backends, over which any root wins."""
+        for claim in claims:
+            self.add_paths(claim)
+        for claim in claims:
+            self.add_default_backend(claim)
+        if self.closed and not (self.routes or self.broken):
+            message = f"no rule for {self.host} has a backend. Add one, or delete the route"
+            self.record_broken_path(claims[0].ingress, Reason.NO_PATHS, message)
 
     def add_paths(self, claim: Claim) -> None:
         """Add each path of a claim, unless it equals an earlier path."""
@@ -120,7 +148,8 @@ class Routes:
     @property
     def lacks_rule(self) -> bool:
         """Whether a rule of an HTTPRoute is missing, so that another one would get its requests."""
-        return any(ingress.route for ingress, _ in self.broken)
+        is_each_closed = self.can_close and not self.has_unreadable_path
+        return not is_each_closed and any(ingress.route for ingress, _ in self.broken)
 
     def _add_path(self, path: IngressPath, claim: Claim) -> None:
         """Add one path of a claim, or report why it is unusable or repeated."""
@@ -130,6 +159,7 @@ class Routes:
         except paths.UnusablePathError as error:
             reason = Reason.ROUTE_UNSUPPORTED if claim.ingress.route else Reason.INVALID_PATH
             self.record_broken_path(claim.ingress, reason, f"{written} is not usable: {error}")
+            self.has_unreadable_path = True
             return
         # The paths of an HTTPRoute have no dialects of other controllers.
         syntax = PathSyntax.PLAIN if claim.ingress.route else match.dialect
@@ -189,28 +219,32 @@ class Routes:
     def _add_routes(
         self, path: IngressPath, match: PangolinMatch, where: str, claim: Claim
     ) -> None:
-        """Add a route for each backend of a path, or note why the path is left out.
+        """Add a route for each backend of a path, or close the path.
 
         `where` names the path in messages. Only a rule of an HTTPRoute has several backends.
         """
         options = claim.options
         namespace = claim.ingress.namespace
         backends = (path.backend, *path.others)
+        closed = Backend(*CLOSED_ADDRESS, "http", match.path, match.match, match.priority)
+        this_path = WrittenPath(path, claim, closed)
+        self.written.append(this_path)
+        if claim.ingress.route and path.backend is None:
+            self._close_path(this_path, None if self.can_close else _make_no_backend_problem(where))
+            return
         try:
             resolved = [
                 self.resolver.resolve(written, namespace, options.scheme) for written in backends
             ]
             self.resolver.check_probes(backends, namespace, options.health)
         except BackendError as error:
-            message = f"{where}: {error}"
-            # An HTTPRoute that lacks a rule is not exposed at all.
-            if match.path and len(claim.paths) > 1 and not claim.ingress.route:
-                message += f". {_OTHER_PATH_GETS_REQUESTS}"
-            self.record_broken_path(claim.ingress, error.problem.reason, message)
+            reason = error.problem.reason
+            advice = self._advise_on_hidden_path(match, reason)
+            self._close_path(this_path, Problem(reason, f"{where}: {error}{advice}"))
             return
         rewrite = path.rewrite or options.rewrite
         if rewrite and (why := paths.describe_rewrite_obstacle(match)):
-            self.record_broken_path(claim.ingress, Reason.INVALID_PATH, f"{where} {why}")
+            self._close_path(this_path, Problem(Reason.INVALID_PATH, f"{where} {why}"))
             return
         doubts = [*self.resolver.describe_closed_check_ports(backends, namespace, options.health)]
         if rewrite:
@@ -242,6 +276,22 @@ class Routes:
             scheme_origin = _describe_proxy_scheme_origin(claim.ingress) or origin
             self.routes.append(Route(planned, match, claim.ingress, where, scheme_origin))
 
+    def _advise_on_hidden_path(self, match: PangolinMatch, reason: Reason) -> str:
+        """Return advice for a folder that a chart may hide behind a missing Service; else ""."""
+        if not (self.can_close and match.below and reason is Reason.BACKEND_NOT_FOUND):
+            return ""
+        folder = paths.format_as_written(match.path, match.match)
+        return (
+            f". If the path is dead on purpose, replace it with deny path {folder}/* in"
+            f" {PREFIX}rules"
+        )
+
+    def _close_path(self, written: WrittenPath, mistake: Problem | None) -> None:
+        """Note that a path is closed, and report the mistake that is the cause, if there is one."""
+        self.closed.append((written, mistake.reason if mistake else None))
+        if mistake:
+            self.record_broken_path(written.claim.ingress, mistake.reason, mistake.message)
+
     def _report_foreign(
         self,
         source: Ingress,
@@ -270,10 +320,18 @@ class Routes:
             self.report(source, reason, message)
 
     def record_broken_path(self, source: Ingress, reason: Reason, message: str) -> None:
-        """Note and report that a path of a source is left out."""
+        """Note and report that a path of a source has a mistake."""
         problem = Problem(reason, message, self.host)
         self.broken.append((source, problem))
         self.notices.add(source, problem)
+
+
+def _make_no_backend_problem(where: str) -> Problem:
+    message = (
+        f"{where} has no backend, and the Pangolin operator cannot close a path."
+        f" {wording.advise_api(begins_sentence=True)}, or remove the rule"
+    )
+    return Problem(Reason.ROUTE_UNSUPPORTED, message)
 
 
 def _find_syntax_problem(syntax: PathSyntax, path: IngressPath, host: str) -> Problem | None:
@@ -320,6 +378,8 @@ def build_backends(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
     _report_ties(routes)
     if by_path:
         _report_tcp_checks(routes)
+        # No other path could get the requests of the root, so it needs no backend to be closed.
+        backends += (written.closed for written, _ in routes.closed if written.closed.path)
         # Rewrite the paths into equivalent ones that Pangolin can match and tell apart.
         backends = paths.with_servable_paths(backends)
     else:

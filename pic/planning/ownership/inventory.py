@@ -188,6 +188,16 @@ class Inventory:
         # The index has each name as a label has it, which may be shortened.
         return self._owned.get((ingress[0], f"{kind}{slash}{names.make_label_value(name)}"), [])
 
+    def find_registered_hosts(self, source: Ingress) -> list[str]:
+        """Return the exposed hosts that the register has from a source, also beside others."""
+        source_hash = hash_source(source.about)
+        entries = self._memory.register.hosts.values()
+        return [
+            entry.host
+            for entry in entries
+            if not entry.gone and source_hash in entry.recorded_sources
+        ]
+
     def find_blocking_object(self, host: str, adopted: LiveResource | None) -> LiveResource | None:
         """Return an object that is in the way of a host; None if the host is free.
 

@@ -108,4 +108,4 @@ def describe_backends(spec: Spec) -> str:
 
 def _collect_backend_addresses(spec: Spec) -> set[str]:
     """Return the backends of a resource, each as `address:port`."""
-    return {formats.format_backend_address(backend.ip, backend.port) for backend in spec.targets}
+    return {formats.format_backend_address(backend.ip, backend.port) for backend in spec.serving}

@@ -377,6 +377,20 @@ def strip_added_groups(expression: str) -> str:
     return _ADDED_GROUP.sub(lambda group: group[1] or "", expression)
 
 
+def make_path_key(backend: Backend) -> str:
+    """Return a text that is equal for the backends of one written path, whatever they rewrite."""
+    path = strip_added_groups(_with_regex_path(backend).path or "/")
+    return path.replace(_REST_OF_PATH, _SLASH_OR_END).replace("(?P<", "(?<")
+
+
+def select_serving_backends(backends: Iterable[Backend], other: Backend) -> list[Backend]:
+    """Return the backends that serve the path of another one."""
+    key = make_path_key(other)
+    return [
+        backend for backend in backends if not backend.is_closed and make_path_key(backend) == key
+    ]
+
+
 def _with_usable_path(backend: Backend) -> Backend:
     """Return a backend with its percent escapes and named groups in a form that Pangolin takes.
 
@@ -448,7 +462,7 @@ def choose_served_path(backends: Iterable[Backend]) -> str:
 
     A regular expression counts only if pic has made it from a plain path.
     """
-    paths = [_extract_literal_path(backend) for backend in backends]
+    paths = [_extract_literal_path(backend) for backend in backends if not backend.is_closed]
     return "/" if "/" in paths else next(filter(None, paths), "")
 
 

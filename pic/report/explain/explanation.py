@@ -324,12 +324,8 @@ def _get_live_backends(live: LiveResource | None) -> Sequence[Backend] | None:
 def _format_route(backend: Backend, explained: Explanation) -> str:
     return (
         f"{explained.host if explained.port else ingress_words.format_path(backend)}"
-        f" → {_format_url(backend)}"
+        f" → {tables.format_url(backend)}"
     )
-
-
-def _format_url(backend: Backend) -> str:
-    return f"{tables.format_scheme(backend)}{backend.ip}:{backend.port}"
 
 
 def _describe_record(record: RecordFact) -> str:
@@ -432,7 +428,7 @@ def _serialise_path(path: PathFact) -> Json:
     return {
         "path": path.written or None,
         "ingress": path.ingress.short,
-        "backend": _format_url(path.backend) if path.backend else None,
+        "backend": tables.format_url(path.backend) if path.backend else None,
         "schemeOrigin": path.scheme_origin or None,
         "problem": path.problem or None,
     }
@@ -445,7 +441,7 @@ def _serialise_live_paths(live: LiveResource | None) -> list[Json] | None:
     return [
         {
             "path": None if live.port else ingress_words.format_path(backend),
-            "backend": _format_url(backend),
+            "backend": tables.format_url(backend),
         }
         for backend in backends
     ]

@@ -6,7 +6,7 @@ from pic.core.text import make_visible
 from pic.model import field_paths
 from pic.model.access_control.access import CREDENTIALS
 from pic.model.access_control.policy import AccessLevel
-from pic.model.backends import UNKNOWN_PORT, Backend, MatchType
+from pic.model.backends import CLOSED, UNKNOWN_PORT, Backend, MatchType
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.ingress import Owner, parse_service_addresses
 from pic.model.pass_through import OPTIONS
@@ -65,6 +65,8 @@ def format_path(backend: Backend) -> str:
 
 def format_address(backend: Backend, namespace: str) -> str:
     """Return the Service and the port of a backend, as seen from a namespace."""
+    if backend.is_closed:
+        return CLOSED
     name = backend.ip
     for service in parse_service_addresses([name]):
         name = (
@@ -256,7 +258,8 @@ def _describe_replaced_routes(
 
 def _describe_route_change(host: Resource, old: Backend, new: Backend) -> Iterator[str]:
     before, after = format_address(old, host.namespace), format_address(new, host.namespace)
-    if old.ip != new.ip and not parse_service_addresses([old.ip]):
+    has_closed_side = old.is_closed or new.is_closed
+    if old.ip != new.ip and not (has_closed_side or parse_service_addresses([old.ip])):
         # Beside another address, the short name of a Service would read as a bare host name.
         after = after.replace(_format_bare_address(new, host), f"{new.ip}:{new.port}")
     if format_path(old) != format_path(new) and before != after:

@@ -72,10 +72,12 @@ def format_backends(resource: Resource | LiveResource) -> list[str]:
     """Return each path of a host with the backend that serves it."""
     if resource.port:
         return [f"{backend.ip}:{backend.port}" for backend in resource.spec.targets]
-    return [
-        f"{backend.path or '/'} → {format_scheme(backend)}{backend.ip}:{backend.port}"
-        for backend in resource.spec.targets
-    ]
+    return [f"{backend.path or '/'} → {format_url(backend)}" for backend in resource.spec.targets]
+
+
+def format_url(backend: Backend) -> str:
+    """Return the scheme, the address and the port of a backend, or that its path is closed."""
+    return backend.address if backend.is_closed else f"{format_scheme(backend)}{backend.address}"
 
 
 def format_scheme(backend: Backend) -> str:

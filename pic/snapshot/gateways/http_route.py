@@ -191,8 +191,6 @@ class _RuleReader:
                 weights[backend] = weights.get(backend, 0) + weight
         if len(set(weights.values())) > 1:
             self.unsupported.append(f"{self.where}.backendRefs (unequal weights)")
-        if not weights and not self.unsupported:
-            self.unsupported.append(f"{self.where}.backendRefs (no backend gets the requests)")
         return list(weights)
 
     def parse_backend(self, body: Raw, where: str) -> ServiceBackend:

@@ -7,6 +7,7 @@ each backend for each site.
 from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import replace
+from itertools import product
 
 from pic.model import serialise
 from pic.model.backends import CHECK_UNKNOWN, Backend
@@ -46,8 +47,15 @@ def spread_over_sites(
     detail = published.get_detail(number)
     if detail and (spec.tunnel is None or (resource.kept and len(spec.tunnel.sites) > 1)):
         # A killed run may leave a host without a backend, or between two sites. If the host has to
-        # stay unchanged (`kept`), it keeps exactly its live backends.
-        return list_enabled_backends(detail.targets)
+        # stay unchanged (`kept`), each site keeps its own backends, apart from the closed paths.
+        live = list_enabled_backends(detail.targets)
+        planned = {replace(backend, health=None) for backend in spec.targets}
+        added = sorted(
+            planned - {replace(backend, health=None) for _, backend in live},
+            key=serialise.rank_backend,
+        )
+        staying = [pair for pair in live if replace(pair[1], health=None) in planned]
+        return [*staying, *product(dict.fromkeys(site for site, _ in live), added)]
     if spec.tunnel is None:
         return None
     ids = [find_site_id(published, name) for name in spec.tunnel.sites]

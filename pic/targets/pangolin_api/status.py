@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from pic.cluster.status import StatusRow
 from pic.core.remedies import Deploy
+from pic.model.backends import CLOSED_ADDRESS
 from pic.model.plan import LiveResource
 from pic.model.problems import HostProblem, Link, ReadyState, make_remark, make_unverified
 from pic.model.published import PublicResource, Published
@@ -118,7 +119,11 @@ def _make_resource_error(message: str, advice: str = "") -> HostProblem:
 
 def _check_backends(row: PublicResource) -> Iterator[HostProblem]:
     """Yield a problem if a resource has no enabled backend, or if health checks fail."""
-    backends = [backend for backend in row.targets if backend.enabled]
+    backends = [
+        backend
+        for backend in row.targets
+        if backend.enabled and (backend.ip, backend.port) != CLOSED_ADDRESS
+    ]
     if not backends:
         message = "it has no enabled backend in Pangolin, so it does not answer"
         yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message)

@@ -49,6 +49,7 @@ def is_pattern(hostname: str) -> bool:
 
 # The API server gives each namespace this label, so pic knows it without reading it.
 _NAMESPACE_NAME_LABEL = "kubernetes.io/metadata.name"
+_UNREAD_LABELS = "selects by label, and pic cannot read the labels of namespace"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -87,11 +88,14 @@ class Exclusion(NamedTuple):
     Attributes:
         gateway: The Gateway of the parent; None if it is unknown, and perhaps not ours.
         by_hostname: Whether listeners admit the route, so that only hostnames are excluded.
+        is_by_spec: Whether the Gateway's spec is known to refuse the route. A missing Gateway or
+            listener is no such refusal, because an upgrade can cause that for a while.
     """
 
     why: str
     gateway: ParentRef | None
     by_hostname: bool = False
+    is_by_spec: bool = False
 
 
 class Parents:
@@ -214,11 +218,8 @@ class Parents:
                 gateway.allowed, gateway_ref.namespace, ref.namespace
             )
         ):
-            return [], [
-                Exclusion(
-                    f"{ref} is not attached: allowedListeners of {gateway_ref} {why}", gateway_ref
-                )
-            ]
+            message = f"{ref} is not attached: allowedListeners of {gateway_ref} {why}"
+            return [], [Exclusion(message, gateway_ref, is_by_spec=_is_certain(why))]
         refusals = dict(self._check_listeners(parent, ref, namespace))
         listeners = [
             _make_attached_listener(gateway, parent, gateway_settings, listener)
@@ -271,7 +272,7 @@ class Parents:
             if labels is None and term.key != _NAMESPACE_NAME_LABEL:
                 if self.assumes_labels:
                     continue
-                return f"selects by label, and pic cannot read the labels of namespace {namespace}"
+                return f"{_UNREAD_LABELS} {namespace}"
             if not term.is_met_by({**(labels or {}), _NAMESPACE_NAME_LABEL: namespace}):
                 return f"does not select namespace {namespace}, by the label {term.key}"
         return ""
@@ -309,8 +310,16 @@ def _make_exclusion(
         f"listener {listener.name} {why or f'takes only {listener.hostname}'}"
         for listener, why in refusals.items()
     ]
-    any_admits = "" in refusals.values()
-    return Exclusion(f"{ref}: {'; '.join(reasons)}", gateway, by_hostname=any_admits)
+    return Exclusion(
+        f"{ref}: {'; '.join(reasons)}",
+        gateway,
+        by_hostname="" in refusals.values(),
+        is_by_spec=all(map(_is_certain, refusals.values())),
+    )
+
+
+def _is_certain(refusal: str) -> bool:
+    return bool(refusal) and not refusal.startswith(_UNREAD_LABELS)
 
 
 def _make_attached_listener(

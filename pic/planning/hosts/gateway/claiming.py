@@ -427,9 +427,11 @@ class RouteClaims:
         self._report_detached(route, detached_hostnames, kept, problem)
         # A Gateway protects the hosts of a route also while it refuses that route.
         keys: list[Key | None] = [gateway.key for gateway in refusing_gateways]
+        is_refused_by_spec = all(exclusion.is_by_spec for exclusion in exclusions)
         for host, gateway in product(kept, keys or [None]):
             source, options, _ = self._inherit_gateway_defaults(kept[host], gateway)
-            yield from self._reader.claim_host_with_error(source, options, host, problem)
+            for claim in self._reader.claim_host_with_error(source, options, host, problem):
+                yield replace(claim, has_all_paths=is_refused_by_spec)
 
     def _may_keep(self, source: Ingress, host: str, claimed_by_owners: Collection[str]) -> bool:
         """Say whether a route that no listener admits may keep a live host behind a Gateway.
@@ -459,7 +461,7 @@ class RouteClaims:
         """
         source = route.source
         gateways = sorted(
-            f"{gateway.namespace}/{gateway.name}" for _, gateway, _ in route.excluded if gateway
+            f"{gateway.namespace}/{gateway.name}" for _, gateway, *_ in route.excluded if gateway
         )
         if not gateways and not kept:
             self._reader.ignored[source.key] = Stop(Ignored.OTHER_GATEWAY, problem.message)

@@ -95,11 +95,15 @@ def compute_changes(
         for backend, body in new_bodies.items()
     ]
     deletes = tuple(row.id for row in unmatched)
+    # Nothing replaces a path that is closed or dropped, so it need not wait for any check.
+    serving = [backend for backend in wanted if not backend.is_closed]
+    going_paths = {decode_backend(row.fields).path for row in unmatched}
+    replaces = any(backend in new_bodies or backend.path in going_paths for backend in serving)
     return BackendChanges(
         creates=tuple(creates),
         updates=tuple(updates),
         deletes=deletes,
-        wait_for_health=has_checks and bool(deletes),
+        wait_for_health=has_checks and bool(deletes) and replaces,
         renames=tuple((number, _select_fields(row, fields)) for number, row in renamed.items()),
     )
 

@@ -165,6 +165,8 @@ class Destinations:
 
     def _format_report_line(self, backend: Backend, endpoint: ServiceAndPort | None) -> str:
         """Return a line such as `/api → Service shop/web:80 at site home`."""
+        if backend.is_closed:
+            return f"{backend.path or ''} → {backend.address}".strip()
         address = backend.ip
         if endpoint:
             address = f"Service {endpoint.service.namespace}/{endpoint.service.name}"

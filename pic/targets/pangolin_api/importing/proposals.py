@@ -26,6 +26,7 @@ from pic.planning.hosts.gateway.attachment import find_gateway_entry
 from pic.planning.hosts.proxies.proxy_service import without_reserved_annotations
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
+from pic.planning.sources.paths import format_as_written
 from pic.settings import addresses
 from pic.settings.kinds import NAMESPACE
 from pic.settings.parse import Settings
@@ -108,6 +109,11 @@ def propose_move(
         raise CannotMoveError("it has no enabled target")
     if tunnel is None:
         raise CannotMoveError("its sites have different targets, and pic gives each the same")
+    if closed := next((backend for backend in backends if backend.is_closed), None):
+        raise CannotMoveError(
+            f"its path {format_as_written(closed.path, closed.match)} is closed, which an Ingress"
+            " cannot say. Replace that target with a rule that denies the path"
+        )
     matches = [reached.make_path_match(backend) for backend in backends]
     if len(set(matches)) < len(matches):
         raise CannotMoveError(

@@ -181,7 +181,8 @@ def test_a_protected_path_joins_only_a_host_with_a_login(tmp_path, from_dashboar
     lab.deploy()
 
     (live,) = dashboard.lives(lab.server.store, "a.example.com")
-    assert ("/admin" in str(lab.server.store.targets), live.door.blocked) == (joins, False)
+    serving = [target for target in lab.server.store.targets.values() if target["port"] != 1]
+    assert ("/admin" in str(serving), live.door.blocked) == (joins, False)
 
 
 def test_the_chart_sets_a_value_only_if_its_user_does():

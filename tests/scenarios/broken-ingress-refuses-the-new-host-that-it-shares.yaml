@@ -1,5 +1,5 @@
-what: If an Ingress cannot be read, the other one of its namespace is exposed with the protection of
-  both.
+what: If an Ingress cannot be read, its new host is refused, because the other Ingress of its namespace
+  would get its requests.
 area: holding
 manifests: |
   apiVersion: networking.k8s.io/v1
@@ -40,32 +40,7 @@ manifests: |
           backend: {service: {name: web, port: {number: 80}}}
 plan:
   version: 1
-  resources:
-  - host: a.example.net
-    namespace: shop
-    name: pic-shop-web-6d208acc
-    owners:
-    - {namespace: shop, name: web}
-    held: false
-    labels:
-      pic.ingress.k8s.io/name: web
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web
-    spec:
-      enabled: true
-      name: a.example.net
-      protocol: http
-      tunnelRef: {name: default}
-      httpConfig:
-        domainName: example.net
-        subdomain: a
-        sso: true
-        blockAccess: false
-      targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+  resources: []
   records: []
   notices:
   - level: Warning

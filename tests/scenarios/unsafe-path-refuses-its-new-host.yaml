@@ -1,5 +1,4 @@
-what: A path that the proxy would misread, or that would change its rule, is refused. The other paths
-  are exposed.
+what: A path that the proxy would misread, or that would change its rule, refuses its new host.
 area: paths
 manifests: |
   apiVersion: networking.k8s.io/v1
@@ -49,35 +48,7 @@ manifests: |
           backend: {service: {name: web, port: {number: 80}}}
 plan:
   version: 1
-  resources:
-  - host: a.example.net
-    namespace: shop
-    name: pic-shop-web-6d208acc
-    owners:
-    - {namespace: shop, name: web}
-    held: false
-    labels:
-      pic.ingress.k8s.io/name: web
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web
-    spec:
-      enabled: true
-      name: a.example.net
-      protocol: http
-      tunnelRef: {name: default}
-      httpConfig:
-        domainName: example.net
-        subdomain: a
-        sso: false
-        blockAccess: false
-      targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
-        path: ^/ok(/|$)
-        pathMatchType: regex
-        priority: 108
+  resources: []
   records: []
   notices:
   - level: Warning
@@ -129,7 +100,7 @@ plan:
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    mentions: [/é]
+    mentions: ["/\xE9"]
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}

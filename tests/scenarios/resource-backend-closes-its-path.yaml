@@ -1,5 +1,7 @@
-what: A path is left out if its backend is not a Service.
+what: A path is closed if its backend is not a Service.
 area: backends
+settings: {targets: [pangolin-api]}
+schema: api
 manifests: |
   apiVersion: networking.k8s.io/v1
   kind: Ingress
@@ -29,25 +31,17 @@ plan:
     owners:
     - {namespace: shop, name: web}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web
+    labels: {pic.ingress.k8s.io/name: web, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web}
     spec:
       enabled: true
       name: a.example.net
       protocol: http
       tunnelRef: {name: default}
-      httpConfig:
-        domainName: example.net
-        subdomain: a
-        sso: false
-        blockAccess: false
+      httpConfig: {domainName: example.net, subdomain: a, sso: false, blockAccess: false}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: 127.0.0.1, port: 1, method: http, path: ^/files(/|$), pathMatchType: regex, priority: 114}
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http}
   records: []
   notices:
   - level: Warning
