@@ -227,6 +227,8 @@ class HostEntry(HostOrPort):
             (`guard.opened_names`).
         displaced_rules: pic's own rules, while `access` has a whole list of rules from the
             dashboard in their place, during a hold or while the host is kept; else None.
+        cut_lists: The roles, users and addresses that an administrator has taken off pic's lists in
+            the dashboard, while their return waits. For rules, it has pic's whole former list.
 
     pic writes the register before it writes the host to Pangolin. That write is unconfirmed until a
     run has seen it complete. If it fails, the next fields tell pic's leftovers from edits by
@@ -294,6 +296,7 @@ class HostEntry(HostOrPort):
     former_sources: AccessAnnotations = field(default_factory=dict)
     opened_behind_block: bool = False
     displaced_rules: tuple[AccessRule, ...] | None = None
+    cut_lists: Access = NO_ACCESS
 
     def index_member_ids(self, part: Part) -> dict[str, str]:
         """Return the id of each role or of each user by its name; an unknown id is empty."""

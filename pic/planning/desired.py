@@ -54,12 +54,15 @@ class RequestedAccess(NamedTuple):
             everyone. `policy` then has the rules that pic has set before.
         is_complete: Whether pic has read all of its sources and their Gateways.
         no_sso: Whether a source has `sso: "false"`.
+        unsure_signs: What may ask for a protection that pic does not apply, and is too vague to
+            block the host for. Each fails the status while the host is public.
     """
 
     policy: AccessPolicy
     rule_conflict: Problem | None = None
     is_complete: bool = True
     no_sso: bool = False
+    unsure_signs: tuple[Stop, ...] = ()
 
 
 class ProtectionRequest(NamedTuple):
@@ -96,12 +99,12 @@ class Narrowed(NamedTuple):
     """A kept or held host without the visitors whom its sources refuse.
 
     Attributes:
-        admits_nobody: Whether nobody is left on the whitelist that is its only login. `resource`
-            then still has the old addresses, so the host needs a block.
+        block_cause: Why pic cannot write an access that keeps them out, so that the host needs a
+            block; empty if it can.
     """
 
     resource: Resource
-    admits_nobody: bool
+    block_cause: str
 
 
 class HostNarrower(Protocol):
@@ -113,6 +116,8 @@ class HostNarrower(Protocol):
         live: LiveResource,
         sources: Sequence[Ingress],
         protectors: Sequence[Ingress],
+        *,
+        awaits_new_login: bool = False,
     ) -> Narrowed:
         """Return a host without the visitors whom its sources refuse."""
 

@@ -20,6 +20,7 @@ from pic.model.resource_types import FIELD_MANAGER, KUBECTL
 from pic.planning.dns import requests
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.foreign import foreign_annotations as foreign
+from pic.planning.sources.keys import SECRET_REFS
 from pic.settings import kinds
 from pic.snapshot import misplaced, parse, unused
 from pic.snapshot.loose import get_map, get_str
@@ -134,17 +135,32 @@ def _project_annotation(key: str, value: object) -> object:
     if annotations.LOOK_ALIKES.resolve_typo(key):
         # A null stays one of the values that do not plainly say false.
         return "null" if value is None else _keep_scalar(value)
-    if annotations.is_unknown(key):
-        # The check of protections reads these two kinds of value, and neither is a secret.
-        if annotations.read_rules(as_str(value)):
-            return _keep_scalar(value)
-        is_off = as_str(value).strip().lower() in annotations.FALSE
-        if is_off and annotations.resembles_protection(key, None):
-            return "false"
+    if name := annotations.resolve_stray_key(key):
+        return _project_stray_value(key, name, value)
+    # The check of protections reads these two kinds of value, and neither is a secret.
+    if annotations.is_unknown(key) and annotations.read_rules(as_str(value)):
+        return _keep_scalar(value)
+    if _may_ask_for_protection(key) and as_str(value).strip().lower() in annotations.FALSE:
+        return "false"
     is_for_pic = key.startswith(annotations.PREFIX) or annotations.is_meant_for_pic(key)
     if is_for_pic or requests.guess_annotation_name(key) is not None:
         return foreign.make_stored_value(key, value) or ""
     return foreign.make_stored_value(key, value)
+
+
+def _may_ask_for_protection(key: str) -> bool:
+    """Say whether an unknown key is a sign of a protection unless its value is false."""
+    if annotations.is_unknown(key):
+        return annotations.resembles_protection(key, None)
+    return "/" not in key and annotations.is_meant_for_pic(key)
+
+
+def _project_stray_value(key: str, name: str, value: object) -> object:
+    """Return the stored value of a protection under another prefix; None if it asks for none."""
+    if not annotations.find_look_alikes({key: as_str(value)}):
+        return foreign.make_stored_value(key, value)
+    # Another tool's key for a credential may have the password itself.
+    return "true" if name in SECRET_REFS.values() else _keep_scalar(value)
 
 
 def _project_port_annotation(key: str, value: object) -> object:

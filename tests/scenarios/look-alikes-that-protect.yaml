@@ -1,4 +1,5 @@
-what: A key that looks like sso or block-access protects unless it plainly says false, and the right key is named.
+what: A key that looks like sso or block-access protects unless it plainly says false, and the right
+  key is named. Under another tool's prefix, it refuses the new host.
 area: annotations
 manifests: |
   apiVersion: networking.k8s.io/v1
@@ -224,326 +225,178 @@ plan:
     namespace: shop
     name: pic-shop-web0-e8cf03d0
     owners:
-    - namespace: shop
-      name: web0
+    - {namespace: shop, name: web0}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web0
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web0
+    labels: {pic.ingress.k8s.io/name: web0, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web0}
     spec:
       enabled: true
       name: h0.example.net
       protocol: http
-      tunnelRef:
-        name: default
-      httpConfig:
-        domainName: example.net
-        subdomain: h0
-        sso: true
-        blockAccess: false
+      tunnelRef: {name: default}
+      httpConfig: {domainName: example.net, subdomain: h0, sso: true, blockAccess: false}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http}
   - host: h1.example.net
     namespace: shop
     name: pic-shop-web1-92e5c21f
     owners:
-    - namespace: shop
-      name: web1
+    - {namespace: shop, name: web1}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web1
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web1
+    labels: {pic.ingress.k8s.io/name: web1, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web1}
     spec:
       enabled: true
       name: h1.example.net
       protocol: http
-      tunnelRef:
-        name: default
-      httpConfig:
-        domainName: example.net
-        subdomain: h1
-        sso: true
-        blockAccess: false
+      tunnelRef: {name: default}
+      httpConfig: {domainName: example.net, subdomain: h1, sso: true, blockAccess: false}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http}
   - host: h10.example.net
     namespace: shop
     name: pic-shop-web10-f2fa1b16
     owners:
-    - namespace: shop
-      name: web10
+    - {namespace: shop, name: web10}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web10
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web10
+    labels: {pic.ingress.k8s.io/name: web10, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web10}
     spec:
       enabled: true
       name: h10.example.net
       protocol: http
-      tunnelRef:
-        name: default
-      httpConfig:
-        domainName: example.net
-        subdomain: h10
-        sso: true
-        blockAccess: false
+      tunnelRef: {name: default}
+      httpConfig: {domainName: example.net, subdomain: h10, sso: true, blockAccess: false}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
-  - host: h11.example.net
-    namespace: shop
-    name: pic-shop-web11-4d3b4fe2
-    owners:
-    - namespace: shop
-      name: web11
-    held: false
-    labels:
-      pic.ingress.k8s.io/name: web11
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web11
-    spec:
-      enabled: true
-      name: h11.example.net
-      protocol: http
-      tunnelRef:
-        name: default
-      httpConfig:
-        domainName: example.net
-        subdomain: h11
-        sso: false
-        blockAccess: false
-      targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http}
   - host: h2.example.net
     namespace: shop
     name: pic-shop-web2-4ba991e5
     owners:
-    - namespace: shop
-      name: web2
+    - {namespace: shop, name: web2}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web2
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web2
+    labels: {pic.ingress.k8s.io/name: web2, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web2}
     spec:
       enabled: true
       name: h2.example.net
       protocol: http
-      tunnelRef:
-        name: default
-      httpConfig:
-        domainName: example.net
-        subdomain: h2
-        sso: false
-        blockAccess: true
+      tunnelRef: {name: default}
+      httpConfig: {domainName: example.net, subdomain: h2, sso: false, blockAccess: true}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http}
   - host: h3.example.net
     namespace: shop
     name: pic-shop-web3-2200f8ec
     owners:
-    - namespace: shop
-      name: web3
+    - {namespace: shop, name: web3}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web3
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web3
+    labels: {pic.ingress.k8s.io/name: web3, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web3}
     spec:
       enabled: true
       name: h3.example.net
       protocol: http
-      tunnelRef:
-        name: default
-      httpConfig:
-        domainName: example.net
-        subdomain: h3
-        sso: true
-        blockAccess: false
+      tunnelRef: {name: default}
+      httpConfig: {domainName: example.net, subdomain: h3, sso: true, blockAccess: false}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http}
   - host: h4.example.net
     namespace: shop
     name: pic-shop-web4-f7e0dc33
     owners:
-    - namespace: shop
-      name: web4
+    - {namespace: shop, name: web4}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web4
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web4
+    labels: {pic.ingress.k8s.io/name: web4, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web4}
     spec:
       enabled: true
       name: h4.example.net
       protocol: http
-      tunnelRef:
-        name: default
-      httpConfig:
-        domainName: example.net
-        subdomain: h4
-        sso: true
-        blockAccess: false
+      tunnelRef: {name: default}
+      httpConfig: {domainName: example.net, subdomain: h4, sso: true, blockAccess: false}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http}
   - host: h5.example.net
     namespace: shop
     name: pic-shop-web5-07cfd1c5
     owners:
-    - namespace: shop
-      name: web5
+    - {namespace: shop, name: web5}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web5
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web5
+    labels: {pic.ingress.k8s.io/name: web5, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web5}
     spec:
       enabled: true
       name: h5.example.net
       protocol: http
-      tunnelRef:
-        name: default
-      httpConfig:
-        domainName: example.net
-        subdomain: h5
-        sso: false
-        blockAccess: true
+      tunnelRef: {name: default}
+      httpConfig: {domainName: example.net, subdomain: h5, sso: false, blockAccess: true}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http}
   - host: h6.example.net
     namespace: shop
     name: pic-shop-web6-5dfe986c
     owners:
-    - namespace: shop
-      name: web6
+    - {namespace: shop, name: web6}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web6
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web6
+    labels: {pic.ingress.k8s.io/name: web6, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web6}
     spec:
       enabled: true
       name: h6.example.net
       protocol: http
-      tunnelRef:
-        name: default
-      httpConfig:
-        domainName: example.net
-        subdomain: h6
-        sso: true
-        blockAccess: false
+      tunnelRef: {name: default}
+      httpConfig: {domainName: example.net, subdomain: h6, sso: true, blockAccess: false}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http}
   - host: h7.example.net
     namespace: shop
     name: pic-shop-web7-d49e9a7f
     owners:
-    - namespace: shop
-      name: web7
+    - {namespace: shop, name: web7}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web7
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web7
+    labels: {pic.ingress.k8s.io/name: web7, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web7}
     spec:
       enabled: true
       name: h7.example.net
       protocol: http
-      tunnelRef:
-        name: default
-      httpConfig:
-        domainName: example.net
-        subdomain: h7
-        sso: true
-        blockAccess: false
+      tunnelRef: {name: default}
+      httpConfig: {domainName: example.net, subdomain: h7, sso: true, blockAccess: false}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http}
   - host: h8.example.net
     namespace: shop
     name: pic-shop-web8-88c0c246
     owners:
-    - namespace: shop
-      name: web8
+    - {namespace: shop, name: web8}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web8
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web8
+    labels: {pic.ingress.k8s.io/name: web8, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web8}
     spec:
       enabled: true
       name: h8.example.net
       protocol: http
-      tunnelRef:
-        name: default
-      httpConfig:
-        domainName: example.net
-        subdomain: h8
-        sso: true
-        blockAccess: false
+      tunnelRef: {name: default}
+      httpConfig: {domainName: example.net, subdomain: h8, sso: true, blockAccess: false}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http}
   - host: h9.example.net
     namespace: shop
     name: pic-shop-web9-b6211dfc
     owners:
-    - namespace: shop
-      name: web9
+    - {namespace: shop, name: web9}
     held: false
-    labels:
-      pic.ingress.k8s.io/name: web9
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web9
+    labels: {pic.ingress.k8s.io/name: web9, pic.ingress.k8s.io/namespace: shop, pic.ingress.k8s.io/stack: pic.offline,
+      pic.ingress.k8s.io/uid: uid-web9}
     spec:
       enabled: true
       name: h9.example.net
       protocol: http
-      tunnelRef:
-        name: default
-      httpConfig:
-        domainName: example.net
-        subdomain: h9
-        sso: false
-        blockAccess: false
+      tunnelRef: {name: default}
+      httpConfig: {domainName: example.net, subdomain: h9, sso: false, blockAccess: false}
       targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+      - {ip: web.shop.svc.cluster.local, port: 80, method: http}
   records: []
   notices:
   - level: Warning
@@ -564,6 +417,15 @@ plan:
     host: null
     hosts: [h10.example.net]
     mentions: [pangolin.io/sso]
+  - level: Warning
+    reason: UnknownAnnotation
+    object: {kind: Ingress, namespace: shop, name: web11}
+    host: null
+    hosts: [h11.example.net]
+  - level: Warning
+    reason: UnknownAnnotation
+    object: {kind: Ingress, namespace: shop, name: web11}
+    host: h11.example.net
   - level: Normal
     reason: BlockAccess
     object: {kind: Ingress, namespace: shop, name: web2}

@@ -1,4 +1,5 @@
-what: An unknown annotation with the prefix is reported with the nearest known one, or with all of them.
+what: An unknown annotation with the prefix is reported with the nearest known one, or with all of
+  them. It refuses a new public host.
 area: annotations
 manifests: |
   apiVersion: networking.k8s.io/v1
@@ -21,53 +22,22 @@ manifests: |
           backend: {service: {name: web, port: {number: 80}}}
 plan:
   version: 1
-  resources:
-  - host: a.example.net
-    namespace: shop
-    name: pic-shop-web-6d208acc
-    owners:
-    - namespace: shop
-      name: web
-    held: false
-    labels:
-      pic.ingress.k8s.io/name: web
-      pic.ingress.k8s.io/namespace: shop
-      pic.ingress.k8s.io/stack: pic.offline
-      pic.ingress.k8s.io/uid: uid-web
-    spec:
-      enabled: true
-      name: a.example.net
-      protocol: http
-      tunnelRef:
-        name: default
-      httpConfig:
-        domainName: example.net
-        subdomain: a
-        sso: false
-        blockAccess: false
-      targets:
-      - ip: web.shop.svc.cluster.local
-        port: 80
-        method: http
+  resources: []
   records: []
   notices:
   - level: Warning
     reason: UnknownAnnotation
-    object:
-      kind: Ingress
-      namespace: shop
-      name: web
+    object: {kind: Ingress, namespace: shop, name: web}
     host: null
-    hosts:
-    - a.example.net
+    hosts: [a.example.net]
     mentions: [pangolin.ingress.k8s.io/tunel-name]
   - level: Warning
     reason: UnknownAnnotation
-    object:
-      kind: Ingress
-      namespace: shop
-      name: web
+    object: {kind: Ingress, namespace: shop, name: web}
     host: null
-    hosts:
-    - a.example.net
+    hosts: [a.example.net]
     mentions: [pangolin.ingress.k8s.io/zzz]
+  - level: Warning
+    reason: ProtectionMissing
+    object: {kind: Ingress, namespace: shop, name: web}
+    host: a.example.net

@@ -166,7 +166,7 @@ EDITS = {
     "role-added": FieldEdit(
         "roleIds", "roles", set_list("roles", [ADMIN, OPS, DEVS]), {"sso-roles": "Ops"}
     ),
-    "role-gone": FieldEdit("roleIds", "roles", set_list("roles", [ADMIN]), {"sso-roles": "Ops"}),
+    "role-gone": FieldEdit("roleIds", "", set_list("roles", [ADMIN]), {"sso-roles": "Ops"}),
     "user-added": FieldEdit(
         "userIds",
         "users",

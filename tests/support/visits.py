@@ -76,6 +76,14 @@ class Visited:
         body = {"apiVersion": f"{_GATEWAY_API}/v1", "kind": "ReferenceGrant", "spec": spec}
         self.site.put("ReferenceGrant", "blue", "red", body)
 
+    def change(self, old, new):
+        """Deploy some annotations, edit them, and return the second job after that edit."""
+        self.write(**old)
+        self.deploy()
+        self.write(**new)
+        self.job()
+        return self.job()
+
     def edit(self, part, value):
         """Change the host in Pangolin's dashboard."""
         dashboard.edit(self.server, HOST, part, value)

@@ -9,7 +9,7 @@ PASSWORD = {"password_secret_ref": "door"}
 
 @pytest.mark.parametrize(
     ("sibling", "admitted"),
-    [("*@example.org", {"eve", "password"}), ("*@example.net", {"password"})],
+    [("*@example.org", {"eve"}), ("*@example.net", {"password"})],
 )
 def test_an_address_stays_if_each_source_admits_it(sibling, admitted):
     with new_host() as host:

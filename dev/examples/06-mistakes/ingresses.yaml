@@ -33,7 +33,7 @@ spec:
         paths:
           - {path: /, pathType: Prefix, backend: {service: {name: app, port: {number: 80}}}}
 ---
-# UnknownAnnotation: the correct name is tunnel-name.
+# UnknownAnnotation: the correct name is tunnel-name. An unknown key refuses a new public host.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

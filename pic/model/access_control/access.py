@@ -39,12 +39,15 @@ class AccessRule:
         action: `allow` opens, `deny` refuses, `pass` asks for the login.
         match: The name of its kind, such as `cidr`. A newer Pangolin may have one that pic lacks.
         spelling: The match and the value as they were given.
+        is_added: Whether pic has added it to an annotation's list (`meant_rules`). No rule from
+            Pangolin or the register says so.
     """
 
     action: str
     match: str
     value: str
     spelling: tuple[str, ...] = field(default=(), compare=False, repr=False)
+    is_added: bool = field(default=False, compare=False, repr=False)
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "spelling", self.spelling or (self.match, self.value))

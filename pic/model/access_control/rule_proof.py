@@ -61,7 +61,7 @@ def list_deciding_allow_rules(rules: Rules) -> list[AccessRule]:
     return [
         rule
         for position, rule in enumerate(rules)
-        if rule.action == ALLOW and _find_last_position(rules, rule) == position
+        if rule.action == ALLOW and find_last_position(rules, rule) == position
     ]
 
 
@@ -69,13 +69,13 @@ def _list_decisions(rules: Rules, other: Rules) -> list[_Decision]:
     """Return the decisions of a list that a request can get to."""
     decisions = []
     for position, rule in enumerate((*rules, None)):
-        if _find_last_position(rules, rule) == position:
+        if find_last_position(rules, rule) == position:
             action = rule.action if rule else PASS
-            decisions.append(_Decision(action, position, _find_last_position(other, rule)))
+            decisions.append(_Decision(action, position, find_last_position(other, rule)))
     return decisions
 
 
-def _find_last_position(rules: Rules, fitting: AccessRule | None) -> int:
+def find_last_position(rules: Rules, fitting: AccessRule | None) -> int:
     """Return how far down a list the requests can get that a rule fits. None fits all requests."""
     unseen_denials = set(DENY_EVERY_ADDRESS)
     for position, rule in enumerate(rules):

@@ -13,6 +13,7 @@ from typing import assert_never
 
 from pic.model import formats
 from pic.model.access_control import rule_lists, rule_proof
+from pic.model.access_control.common_rules import intersect_rules
 from pic.model.access_control.policy import (
     LOGINS,
     SECRETS,
@@ -148,8 +149,7 @@ def _may_add_sso(widening: Widening, before: AccessPolicy, wanted: AccessPolicy)
     names_members = bool(wanted.roles or wanted.users)
     if before.credentials:
         return names_members and wanted.private
-    # The old login is a whitelist alone. Ingresses whose whitelists share no address fall back on
-    # a login for administrators. The remark says that pic could not read the roles or the users.
+    # The old login is a whitelist alone. The remark says that pic could not read roles or users.
     replaces_whitelist = wanted.emails is None and not widening.remark
     return names_members or wanted.private or replaces_whitelist
 
@@ -259,18 +259,28 @@ def _describe_ambiguous_rule(old: rule_lists.Rules, new: rule_lists.Rules) -> st
 def restrict_policy(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:
     """Return the policy to deploy while a change is held.
 
-    It has no widening against `before`, and every part of `wanted` that only closes. The rules are
-    one part: if their change opens anything, the old list stays as a whole.
+    It has no widening against `before`, and every part of `wanted` that only closes. A list
+    of rules that pic has not set stays whole, because the hold is also there to protect that list.
     """
     widened_parts = {widening.part for widening in find_widenings(before, wanted)}
     if not widened_parts:
         return wanted
     kept = wanted.with_parts_from(before, widened_parts - LOGINS)
+    if Part.RULES in widened_parts and may_narrow_rules(before) and not wanted.private:
+        common = intersect_rules(before.rules, wanted.rules, new_has_login=wanted.has_login)
+        kept = kept if common == before.rules else kept.with_part(Part.RULES, common)
     if not widened_parts.isdisjoint(LOGINS):
         kept = kept.with_parts_from(_intersect_logins(before, wanted), LOGINS)
     if kept.private and not before.private and not _can_be_private(kept):
         return replace(kept, private=False)
     return kept
+
+
+def may_narrow_rules(policy: AccessPolicy) -> bool:
+    """Say whether a hold may change the rules of a host, as it has none but pic's own."""
+    if policy.shared or policy.get_unread_reason(Part.RULES):
+        return False
+    return Part.RULES in policy.managed or not policy.rules
 
 
 def _can_be_private(policy: AccessPolicy) -> bool:

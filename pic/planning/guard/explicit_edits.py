@@ -55,6 +55,7 @@ from pic.planning.guard.objections import (
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
+from pic.planning.hosts.cut_lists import is_return
 from pic.planning.ownership import hand_made
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources.foreign import backends
@@ -248,13 +249,17 @@ class ExplicitEdits:
         if not (edits and found):
             return PlainObjection.NO_BASELINE
         for widening in found:
-            objection = plain_meaning.find_excess(widening, before, wanted)
+            objection = _find_return(widening, host) or plain_meaning.find_excess(
+                widening, before, wanted
+            )
             objection = objection or _find_accident(widening, edits)
             if objection is None and widening.ends_login:
                 objection = self._find_wish(host.planned, wanted, edits)
             if objection:
                 return objection
-        return plain_meaning.find_doubted_loss(before, wanted, self._list_sources(name))
+        is_narrowed = any(_RULES in edit.revoked for edit in edits)
+        sources = self._list_sources(name)
+        return plain_meaning.find_doubted_loss(before, wanted, sources, is_narrowed=is_narrowed)
 
     def _find_obstacle(
         self, host: HostSubject, planned: Resource, live: LiveResource
@@ -438,6 +443,10 @@ def _get_retried_annotations(host: HostSubject) -> AccessAnnotations:
     # pic writes the register before it changes Pangolin. If that change fails, the baseline has the
     # edit already, so the next run needs the earlier baseline to see the edit again.
     return {} if host.is_confirmed else host.entry.former_annotations
+
+
+def _find_return(widening: Widening, host: HostSubject) -> Objection | None:
+    return PlainObjection.TAKEN_OFF if is_return(widening, host.cut_lists) else None
 
 
 def _find_accident(widening: Widening, edits: Sequence[_Edit]) -> Objection | None:

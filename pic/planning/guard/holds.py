@@ -12,7 +12,7 @@ live resource (one that exists in Pangolin), is not published. The register, the
 entry for each host, still remembers the approved protection for later runs.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field, replace
 
 from pic.model.access_control.access import NO_ACCESS, Access
@@ -136,6 +136,17 @@ class PlanBuilder:
         keeps_owners = change.verdict is Verdict.RETARGETED and not subject.has_planned_move
         owners = self.records[subject.id].owners if keeps_owners else ()
         self.records[subject.id] = Record(subject.live.host, subject.live.ip, owners, kept=True)
+
+    def keep_cut_lists(self, hosts: HostSubjects, held_hosts: Collection[str]) -> None:
+        """Note on each waiting host what an administrator has taken off it, for the register."""
+        for name, resource in self.resources.items():
+            host = hosts.find_live(name) if resource.kept or name in held_hosts else None
+            if host is None or (cut_lists := host.cut_lists) == NO_ACCESS:
+                continue
+            self.resources[name] = replace(resource, cut_lists=cut_lists)
+            if withheld := self.withheld.get(name):
+                remembered = replace(withheld.resource, cut_lists=cut_lists)
+                self.withheld[name] = replace(withheld, resource=remembered)
 
     def block_unfinished_moves(self, hosts: HostSubjects, notices: NoticeLog) -> None:
         """Block each host that an interrupted move to another namespace has left unsafe.

@@ -184,6 +184,7 @@ class AccessComparison:
             approval then ends in a block, and not in a public host.
         loses_unmanaged: Whether the host gets a new resource, which would lack protection that was
             set outside pic, such as a password from Pangolin's dashboard.
+        returns: The widenings that let in again whom an administrator has taken off the host.
     """
 
     planned: Resource
@@ -193,6 +194,7 @@ class AccessComparison:
     opens: bool
     lacks_required_login: bool
     loses_unmanaged: bool
+    returns: Sequence[Widening] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)

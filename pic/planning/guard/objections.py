@@ -32,6 +32,7 @@ class PlainObjection(Enum):
     UNREAD_ACCESS = auto()
     FOREIGN_SECRET = auto()
     DEFEATS_DASHBOARD = auto()
+    TAKEN_OFF = auto()
     SOURCE_ERROR = auto()
     SECOND_NAME = auto()
     MANY_LOGINS = auto()
@@ -147,6 +148,8 @@ def describe_objection(objection: Objection) -> str:  # noqa: C901, PLR0911, PLR
             return "the host would use a Secret of another namespace"
         case PlainObjection.DEFEATS_DASHBOARD:
             return "something from Pangolin's dashboard would be lost or bypassed"
+        case PlainObjection.TAKEN_OFF:
+            return "it would undo what someone has taken off in Pangolin's dashboard"
         case PlainObjection.SOURCE_ERROR:
             return "an Ingress or route of the host has an error"
         case PlainObjection.SECOND_NAME:

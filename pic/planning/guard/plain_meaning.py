@@ -59,19 +59,23 @@ def find_excess(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) 
 
 
 def find_doubted_loss(
-    before: AccessPolicy, wanted: AccessPolicy, sources: Sequence[Ingress]
+    before: AccessPolicy, wanted: AccessPolicy, sources: Sequence[Ingress], *, is_narrowed: bool
 ) -> Objection | None:
-    """Return an objection if an edit takes away a `deny` or `pass`, probably by a slip."""
+    """Return an objection if an edit takes away a `deny` or `pass`, probably by a slip.
+
+    `is_narrowed` says that a hold has deployed a part of the new list, so `before` has its doubts.
+    """
     lost = [rule for rule in before.rules if rule.action != ALLOW and rule not in wanted.rules]
     if not (lost and widens_rules(wanted, before.rules, wanted.rules)):
         return None
     swallowed = {rule for source in sources for rule in list_comments.find_swallowed_rules(source)}
+    old_rules = () if is_narrowed else before.rules
     for rule in lost:
         if rule in swallowed:
             return DoubtedLoss(rule, "a comment may have swallowed that rule")
-        if replacement := _find_rule_without_star(rule, before.rules, wanted):
+        if replacement := _find_rule_without_star(rule, old_rules, wanted):
             return OpenedFolder(rule, replacement)
-    older_doubts = list(rule_doubts.find_doubts(before.rules, has_login=before.has_login))
+    older_doubts = list(rule_doubts.find_doubts(old_rules, has_login=before.has_login))
     for doubt in rule_doubts.find_doubts(wanted.rules, has_login=wanted.has_login):
         # A doubt that the old list raised too does not count against the edit, with one exception.
         # A list that ends with `deny cidr 0.0.0.0/0` is doubted because it forgets IPv6, but it
@@ -79,6 +83,9 @@ def find_doubted_loss(
         # that no request gets to this last rule at all.
         excuses = [old for old in older_doubts if doubt.is_about_ending or not old.is_about_ending]
         doubted_before = {rule for old in excuses for rule in old.rules}
+        # The old list does not say which rules pic has added, so it raises no doubt about those.
+        if doubt.added in old_rules:
+            doubted_before.update(old_rules)
         if not doubted_before.issuperset(doubt.rules):
             return DoubtedLoss(lost[0], doubt.message)
     return None

@@ -41,17 +41,16 @@ def narrow_waiting_hosts(
     hosts: HostSubjects,
     desired: Desired,
     held_hosts: Collection[str],
-) -> set[str]:
+) -> dict[str, str]:
     """Narrow each live host that is kept or has a held change.
 
-    Return the hosts that have nobody left on an email whitelist that is their only login. The
-    caller must block those.
+    Return the hosts that the caller must block, each with the cause.
 
     Ports are skipped, since they have no access to narrow. So are the hosts in `builder.withheld`,
     which the guard blocks anyway.
     """
     protectors = Protectors(request, desired)
-    admitting_nobody = set()
+    block_causes = {}
     for name, resource in list(builder.resources.items()):
         if not (resource.kept or name in held_hosts) or resource.port or name in builder.withheld:
             continue
@@ -62,14 +61,21 @@ def narrow_waiting_hosts(
             continue
         sources = protectors.find_deciding_sources(host)
         protecting = protectors.find_protecting_sources(host) if resource.kept else []
+        # A swap of the login method waits for a person, and the old login protects meanwhile.
+        is_planned_private = bool(host.planned and host.planned.spec.access.private)
+        awaits_new_login = (
+            is_planned_private and host.live.policy.has_login and not host.live.policy.sso
+        )
         for narrower in desired.narrowers:
-            narrowed, admits_nobody = narrower.narrow_host(resource, host.live, sources, protecting)
+            narrowed, block_cause = narrower.narrow_host(
+                resource, host.live, sources, protecting, awaits_new_login=awaits_new_login
+            )
             if desired.obstacles.get(name, NO_STOP).reason is Reason.REGISTER_FULL:
                 narrowed = _without_longer_lists(narrowed, resource)
             builder.resources[name] = narrowed
-            if admits_nobody:
-                admitting_nobody.add(name)
-    return admitting_nobody
+            if block_cause:
+                block_causes[name] = block_cause
+    return block_causes
 
 
 def _without_longer_lists(narrowed: Resource, kept: Resource) -> Resource:

@@ -23,6 +23,7 @@ from pic.planning.guard.explicit_edits import ExplicitEdits
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.notice_log import NoticeLog
+from pic.planning.ownership.bucket_size import SOFT_LIMIT, measure_bucket
 from pic.planning.ownership.inventory import Inventory, make_live_form
 from pic.planning.ownership.member_ids import MemberIndex
 from pic.planning.ownership.next_register import RegisterBuilder
@@ -30,12 +31,9 @@ from pic.planning.ownership.plan_request import PlanRequest
 
 # A new entry, and the old one that stays if the new one does not fit.
 EntryChange = tuple[AnyEntry, AnyEntry | None]
-# In bytes. Only namespaces with a small share of a bucket may fill it beyond _SOFT_LIMIT.
+# In bytes. Only namespaces with a small share of a bucket may fill it beyond SOFT_LIMIT.
 _HARD_LIMIT = 1_000_000
-_SOFT_LIMIT = 900_000
 _SMALL_SHARE_BYTES = 32_000
-# Room for the fields that any entry may gain: a login, a block, the time and cause of a removal.
-_SPARE_BYTES = 100
 _PLAIN_ENTRY_BYTES = 1_500  # an entry with the longest names, and without access
 _SOURCE_BYTES = 350  # the most that the annotations of one Ingress or route add to an entry
 _USER_ID_BYTES = 18  # Pangolin's 15 characters, as an item of a list
@@ -182,7 +180,7 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
     for name in {*register.records, *map(make_record_id, desired.records)}:
         bucket_bytes[choose_bucket(name.rpartition("/")[0])] += _PLAIN_ENTRY_BYTES // 2
     # Below the soft limit, every change fits.
-    return any(size > _SOFT_LIMIT for size in bucket_bytes.values())
+    return any(size > SOFT_LIMIT for size in bucket_bytes.values())
 
 
 def _split_fixed_and_optional(
@@ -234,9 +232,9 @@ def _find_overflowing_changes(
     """Yield the changes that do not fit. Namespaces that need the least room are served first.
 
     Namespaces with a small share of the bucket may fill it up to `_HARD_LIMIT`. All others must
-    stay within `_SOFT_LIMIT`, so that no large namespace can crowd out the small ones.
+    stay within `SOFT_LIMIT`, so that no large namespace can crowd out the small ones.
     """
-    if not changes or _measure_bucket(fixed, changes, len(changes)) <= _SOFT_LIMIT:
+    if not changes or _measure_bucket(fixed, changes, len(changes)) <= SOFT_LIMIT:
         return
     shares: Counter[str] = Counter()
     for entry in (*fixed, *(new for new, _ in changes)):
@@ -257,7 +255,7 @@ def _find_overflowing_changes(
     count = _count_fitting_changes(fixed, ordered, low=0, high=small_count, limit=_HARD_LIMIT)
     if count == small_count:
         count = _count_fitting_changes(
-            fixed, ordered, low=small_count, high=len(ordered), limit=_SOFT_LIMIT
+            fixed, ordered, low=small_count, high=len(ordered), limit=SOFT_LIMIT
         )
     yield from ordered[count:]
 
@@ -285,10 +283,7 @@ def _measure_bucket(fixed: list[AnyEntry], changes: list[EntryChange], count: in
     made = changes[:count]
     left_out = changes[count:]
     entries = [*fixed, *(new for new, _ in made), *(old for _, old in left_out if old)]
-    # Each entry that is not of a removed host or record keeps spare room for a later login, block
-    # or removal.
-    reserved = _SPARE_BYTES * sum(not entry.gone for entry in entries)
-    return bucket_data.count_bytes(bucket_data.serialise(Bucket(), entries)) + reserved
+    return measure_bucket(entries)
 
 
 def _measure_entry(entry: AnyEntry | None) -> int:

@@ -17,6 +17,7 @@ the namespaces of the routes that own the host are called its `tenants`.
 from dataclasses import dataclass, replace
 from operator import attrgetter
 
+from pic.model.access_control.access import Access
 from pic.model.access_control.policy import AccessPolicy, Part
 from pic.model.access_control.secrets import Stamp
 from pic.model.notices import Ref
@@ -25,7 +26,7 @@ from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.resource_types import KIND
 from pic.model.spec import Spec
-from pic.planning.hosts import effective_access
+from pic.planning.hosts import cut_lists, effective_access
 from pic.planning.ownership import moves, write_notes
 from pic.planning.ownership.next_register import format_tunnel
 
@@ -113,11 +114,21 @@ class HostSubject:
         if self.credentials_to_clear and (self.is_moving or self.entry.moved_from):
             for credential in self.credentials_to_clear:
                 policy = policy.with_part(Part(credential), None)
+        if self.live and self.is_confirmed:
+            policy = cut_lists.with_live_lists(policy, entry, self.live)
         if self.live and self.planned:
             policy = effective_access.with_adopted_rules(policy, entry, self.live, self.planned)
         if serving and self.planned and not self.is_confirmed:
             policy = effective_access.without_withdrawn_rules(policy, entry, serving, self.planned)
         return policy
+
+    @property
+    def cut_lists(self) -> Access:
+        """What an administrator has taken off the host's lists (`hosts.cut_lists`)."""
+        # A write of pic's that did not arrive is no edit in the dashboard.
+        if self.live and self.is_confirmed:
+            return cut_lists.find_cut_lists(self.entry, self.live)
+        return self.entry.cut_lists
 
     def compare_access(self, resource: Resource) -> tuple[AccessPolicy, AccessPolicy]:
         """Return the host's approved access, and the access that a planned resource gives it."""

@@ -15,7 +15,7 @@ A resource is `kept` if the run declares it as it is deployed (`live`), because 
 or its source has an error.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from pic.model.access_control.coverage import Coverage, is_open, measure_coverage
@@ -38,7 +38,7 @@ from pic.planning.ownership.next_register import WithheldFor
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import credentials, selection
 from pic.planning.sources.annotations import IngressOptions
-from pic.planning.sources.keys import PASSING, PREFIX, REQUIRE_LOGIN
+from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 
 
 class TemporaryBlocks:
@@ -66,10 +66,10 @@ class TemporaryBlocks:
             change for change in held if Part.SSO in kinds.get_held_parts(change)
         )
 
-    def add_blocks(self, hosts: HostSubjects, admitting_nobody: Collection[str]) -> None:
+    def add_blocks(self, hosts: HostSubjects, block_causes: Mapping[str, str]) -> None:
         """Block the hosts that need it, except TCP and UDP ports, which Pangolin cannot block.
 
-        `admitting_nobody` has the hosts whose only login is an email whitelist that would be empty.
+        `block_causes` has the hosts that narrowing has left wider than their sources allow.
         Say that an Ingress replaces alice@example.com with bob@example.com. Alice must lose her
         access at once, while Bob's may wait for an approval. Pangolin cannot store an empty
         whitelist, so only a block keeps Alice out.
@@ -86,8 +86,8 @@ class TemporaryBlocks:
             builder.resources[name] = self._keep_login_requirement(host, resource)
             if name not in builder.withheld:
                 self._block_if_needed(host, builder.resources[name])
-            if name in admitting_nobody:
-                self._block_for_empty_whitelist(host)
+            if name in block_causes:
+                self._block_too_wide_host(host, block_causes[name])
         self._warn_of_absent_logins(hosts)
 
     def _warn_of_absent_logins(self, hosts: HostSubjects) -> None:
@@ -124,18 +124,14 @@ class TemporaryBlocks:
             return replace(resource, requires_login=True)
         return resource
 
-    def _block_for_empty_whitelist(self, host: HostSubject) -> None:
-        """Block a host whose email whitelist would be empty, and warn its source.
+    def _block_too_wide_host(self, host: HostSubject, cause: str) -> None:
+        """Block a host that admits visitors whom its sources refuse, and warn its source.
 
         A host that already has a lasting block, such as one from `block-access`, is left alone.
         """
         builder = self._builder
         if host.id in builder.withheld or not builder.resources[host.id].spec.policy.blocked:
-            # `PASSING` names the annotation for each part of the access, here `whitelist-emails`.
-            cause = (
-                f"{PREFIX}{PASSING[Part.EMAILS]} has none of its present addresses any more, and"
-                " the new ones have to wait. Correct or approve what the other warnings name"
-            )
+            cause += ". Correct or approve what the other warnings name"
             self._withhold_host(host)
             self._warn_of_missing_protection(host, ProtectionRequest(host.about, cause))
 

@@ -41,6 +41,7 @@ from pic.planning.guard.kinds import GuardedChange
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access, protections
+from pic.planning.hosts.cut_lists import is_return
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons
 from pic.planning.ownership.plan_request import PlanRequest
@@ -96,8 +97,10 @@ def find_widening_changes(
         before, wanted = host.compare_access(resource)
         if name in moving:
             before = replace(before, private=wanted.private)
-        if not find_widenings_to_approve(before, wanted):
+        widenings = find_widenings_to_approve(before, wanted)
+        if not widenings:
             continue
+        cut_lists = host.cut_lists
         planned = change_reasons.with_routes_as_owners(resource, desired, ingresses)
         lacks_required_login = planned.requires_login and misses_login(wanted)
         opens = opens_host(before, wanted) and wanted.label == AccessLevel.PUBLIC
@@ -109,15 +112,18 @@ def find_widening_changes(
             opens=opens and not lacks_required_login,
             lacks_required_login=lacks_required_login,
             loses_unmanaged=_loses_unmanaged(host, planned, before, wanted),
+            returns=[widening for widening in widenings if is_return(widening, cut_lists)],
         )
         # Some widenings need an approval whatever the limit is, because they drop protection that
         # others have set: that of a resource that pic creates anew, that of a resource that
         # `pic:takeOver` names (`offered`), or that of another host with the same backend or source,
-        # which the new host would bypass (`is_new_second_name`).
+        # which the new host would bypass (`is_new_second_name`). So does the return of a visitor
+        # whom an administrator has taken off.
         is_taken_over = bool(host.current and host.current.offered)
         ignores_limit = access.loses_unmanaged or is_taken_over or host.is_new_second_name
         for change in _make_changes(request, host, access, is_moving=name in moving):
-            yield replace(change, ignores_limit=ignores_limit)
+            has_return = any(widening in access.returns for widening in change.widenings)
+            yield replace(change, ignores_limit=ignores_limit or has_return)
 
 
 def _loses_unmanaged(

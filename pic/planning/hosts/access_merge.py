@@ -12,6 +12,7 @@ from itertools import takewhile
 from typing import Any, TypeVar
 
 from pic.model.access_control.access import CREDENTIALS, DENY, NO_ACCESS, Access, AccessRule
+from pic.model.access_control.meant_rules import select_written_rules, with_meant_rules
 from pic.model.access_control.policy import (
     AccessPolicy,
     has_only_denials,
@@ -50,10 +51,11 @@ def merge_access(claims: Sequence[Claim]) -> Access:
     access = [claim.options.access for claim in claims]
     if all(requested is NO_ACCESS for requested in access):
         return NO_ACCESS
+    emails = list_requested_values(claims, "emails")
     return Access(
         _intersect_lists(list_requested_values(claims, "roles")),
         _intersect_lists(list_requested_values(claims, "users")),
-        _intersect_lists(list_requested_values(claims, "emails")),
+        list_common_members(emails) if emails else None,
         _merge_claim_rules(claims),
         OptionValues(
             {option: next(iter(_list_option_values(claims, option)), None) for option in OPTIONS}
@@ -65,11 +67,6 @@ def merge_access(claims: Sequence[Claim]) -> Access:
         basic_auth=_find_common_stamp(list_requested_values(claims, "basic_auth")),
         private=_find_first_value(requested.private for requested in access),
     )
-
-
-def list_common_emails(claims: Sequence[Claim]) -> tuple[str, ...]:
-    """Return the addresses that all claims admit, whether by name or by their domain."""
-    return list_common_members(list_requested_values(claims, "emails"))
 
 
 def merge_policy(claims: Sequence[Claim]) -> AccessPolicy:
@@ -121,9 +118,13 @@ def has_sso(options: Sequence[IngressOptions]) -> bool:
     return True
 
 
-def needs_sso(options: Sequence[IngressOptions], merged: Access) -> bool:
-    """Say whether a host gets `sso`: on request, or since its whitelists share no address."""
-    return has_sso(options) or (merged.emails == () and not any(map(names_credential, options)))
+def has_disjoint_whitelists(claims: Sequence[Claim]) -> bool:
+    """Say whether whitelists are the only login of some claims, and have no address in common."""
+    options = [claim.options for claim in claims]
+    if has_sso(options) or any(map(names_credential, options)):
+        return False
+    lists = list_requested_values(claims, "emails")
+    return bool(lists) and not list_common_members(lists)
 
 
 def _find_common_stamp(stamps: Sequence[str]) -> str | None:
@@ -180,12 +181,16 @@ def _has_login_without(options: IngressOptions, part: str) -> bool:
 def _merge_claim_rules(claims: Sequence[Claim]) -> tuple[AccessRule, ...] | None:
     """Return the rules of a host; None if no source has any."""
     lists = _collect_rule_lists(claims)
-    return _keep_rules_behind_login(_merge_rule_lists(lists), claims) if lists else None
+    if not lists:
+        return None
+    # The proof for an added rule needs the whole list, so they are added anew.
+    return with_meant_rules(_keep_rules_behind_login(_merge_rule_lists(lists), claims))
 
 
 def _collect_rule_lists(claims: Sequence[Claim]) -> list[tuple[AccessRule, ...]]:
-    """Return the list of rules of each claim that has one."""
-    return [rules for claim in claims if (rules := claim.options.access.rules) is not None]
+    """Return the written list of rules of each claim that has one."""
+    lists = (claim.options.access.rules for claim in claims)
+    return [select_written_rules(rules) for rules in lists if rules is not None]
 
 
 def _keep_rules_behind_login(

@@ -113,6 +113,7 @@ class Claim(HostOrPort):
         by_wildcard: The source is a wildcard route. It only protects the host of another route.
         has_all_paths: Whether `paths` are all that the source asks for at the host. A route that
             the spec of its Gateway refuses asks for none.
+        waits_closed: Whether its paths are closed, because only another controller protects them.
     """
 
     host: str
@@ -129,6 +130,7 @@ class Claim(HostOrPort):
     basis: DomainBasis | None = None
     by_wildcard: bool = False
     has_all_paths: bool = False
+    waits_closed: bool = False
 
     @property
     def organization(self) -> Organization | None:
@@ -323,6 +325,13 @@ class MergedHost:
     def with_obstacle(self, problem: Problem, resource: Resource | None) -> "MergedHost":
         """Return the host with one more obstacle, and with the resource that it gets instead."""
         return replace(self, resource=resource, obstacles=(*self.obstacles, problem))
+
+    def with_unsure_signs(self, signs: Iterable[Stop]) -> "MergedHost":
+        """Return a live host with more signs of a protection that pic does not apply."""
+        if self.requested is None:
+            return self
+        all_signs = (*self.requested.unsure_signs, *signs)
+        return replace(self, requested=self.requested._replace(unsure_signs=all_signs))
 
 
 class ClaimReader:

@@ -1,4 +1,9 @@
-"""Keeps a source that relies on another controller's protection from exposing anything new."""
+"""Keeps a source that relies on another controller's protection from leaving anything public.
+
+An example is nginx's `auth-url`, which Pangolin does not apply. Such a source refuses a new public
+host. On a live one, a source without a live path has its paths closed. A source with a live path
+blocks the host if its protection is surely a login or an allow list, and else fails the status.
+"""
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
@@ -6,12 +11,14 @@ from typing import TYPE_CHECKING
 
 from pic.model import serialise
 from pic.model.access_control.policy import AccessLevel
+from pic.model.ingress import Key
 from pic.model.notices import Problem
 from pic.model.plan import LiveResource, Resource
-from pic.planning.hosts import effective_access
-from pic.planning.hosts.claims import Claim, MergedHost
+from pic.planning.desired import ProtectionRequest
+from pic.planning.hosts import closed_paths, effective_access
+from pic.planning.hosts.claims import Claim, ClaimedHost, MergedHost
 from pic.planning.hosts.controllers import unprotected_paths
-from pic.planning.hosts.routes import Route
+from pic.planning.hosts.routes import Routes
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.foreign import lost_annotations
@@ -27,53 +34,101 @@ class ForeignProtectionCheck:
 
     Attributes:
         exposure: Knows the hosts that lead to a proxy; None in a stack without proxies.
-        list_routes: Returns the paths of all usable claims on the host.
+        routing: The paths of all claims on the host.
+        plan_resource: Plans the host again with other claims, and returns its obstacles too.
+        keep_resource: Returns the live form of the host; None if it is new.
     """
 
     inventory: Inventory
     settings: Settings
     notices: NoticeLog
     exposure: "ProxyExposure | None"
-    list_routes: Callable[[], Sequence[Route]]
+    routing: Routes
+    plan_resource: Callable[[ClaimedHost], tuple[Resource | None, list[Problem]]]
+    keep_resource: Callable[[], Resource | None]
 
-    def report_obstacles(self, merged: MergedHost) -> list[Problem]:
-        """Warn if a public host relies on another controller's protection.
-
-        An example is nginx's `auth-url`, which Pangolin does not apply. The result has the problem
-        of each claim that may not be exposed like this.
-        """
-        claimed = merged.claimed
+    def check_host(self, merged: MergedHost) -> MergedHost:
+        """Return a host as it may be exposed, and warn if only another controller protects it."""
         resource = merged.resource
-        claims = [claim for claim in claimed.claims if claim.options.foreign_protection]
         if resource is None:
-            return []
+            return merged
         # If one source requires a login, the whole host has one or is blocked.
         policy = replace(resource.spec.policy, unseen_login=resource.requires_login)
         if policy.level is not AccessLevel.PUBLIC:
-            return []
-        entry = claimed.live and self.inventory.find_registered_entry(
-            claimed.host, claimed.live.namespace
-        )
-        is_closed = bool(entry and entry.closed)
-        is_live = claimed.live is not None and not claimed.live.is_bare and not is_closed
-        to_hold = self._find_claims_to_hold(
-            merged, self._find_restrained_claims(merged, resource), resource
-        )
+            return merged
+        restrained = self._find_restrained_claims(merged, resource)
+        to_hold = self._find_claims_to_hold(merged, restrained, resource)
+        serving = [claim for claim in restrained if self._has_live_path(claim, merged)]
+        merged = _with_sure_request(merged, serving)
+        problems = self._report_claims(merged, to_hold)
+        merged = merged.with_unsure_signs(problems[claim.ingress.key].stop for claim in serving)
+        if to_hold and (closed := self._close_paths(merged, to_hold, serving)):
+            return closed
+        for claim in to_hold:
+            merged = merged.with_obstacle(problems[claim.ingress.key], self.keep_resource())
+        return merged
+
+    def _report_claims(self, merged: MergedHost, to_hold: Sequence[Claim]) -> dict[Key, Problem]:
+        """Warn each source that has another controller's protection, and return the warnings."""
+        claimed = merged.claimed
         waiting = {claim.ingress.key for claim in to_hold}
-        obstacles = []
-        for claim in claims:
-            hold = claim.ingress.key in waiting
-            problem = lost_annotations.make_unprotected_warning(
-                claimed.host,
-                claim.options,
-                hold=hold,
-                is_live=is_live,
-                needs_block=merged.protection_request is not None,
-            )
-            self.notices.add(claim.ingress, problem)
-            if hold:
-                obstacles.append(problem)
-        return obstacles
+        problems = {}
+        for claim in claimed.claims:
+            if claim.options.foreign_protection:
+                problems[claim.ingress.key] = lost_annotations.make_unprotected_warning(
+                    claimed.host,
+                    claim.options,
+                    hold=claim.ingress.key in waiting,
+                    is_live=self._is_serving(claimed),
+                    needs_block=merged.protection_request is not None,
+                )
+                self.notices.add(claim.ingress, problems[claim.ingress.key])
+        return problems
+
+    def _is_serving(self, claimed: ClaimedHost) -> bool:
+        """Say whether a host has backends, and is not closed in place of its deletion."""
+        live = claimed.live
+        if live is None or live.is_bare:
+            return False
+        entry = self.inventory.find_registered_entry(claimed.host, live.namespace)
+        return not (entry and entry.closed)
+
+    def _has_live_path(self, claim: Claim, merged: MergedHost) -> bool:
+        """Say whether a host of pic is known to serve a path of a claim, and not by a proxy."""
+        claimed = merged.claimed
+        live = claimed.live
+        if live is None or live.offered or live.port or merged.is_behind_proxy:
+            return False
+        if not self._is_serving(claimed):
+            return False
+        # Without a path of its own, a source may still have all requests of the host.
+        if all(other.ingress.key == claim.ingress.key for other in claimed.claims):
+            return True
+        own_paths = (
+            path for path in self.routing.written if path.claim.ingress.key == claim.ingress.key
+        )
+        return live.routing.is_read and closed_paths.has_live_path(live.spec.targets, own_paths)
+
+    def _close_paths(
+        self, merged: MergedHost, to_hold: Sequence[Claim], serving: Sequence[Claim]
+    ) -> MergedHost | None:
+        """Return a live host with the paths of some claims closed; None if it has to wait whole."""
+        claimed = merged.claimed
+        live = claimed.live
+        waiting = {claim.ingress.key for claim in to_hold}
+        if live is None or live.offered or not (live.routing.is_read and self.routing.can_close):
+            return None
+        has_live_path = any(claim.ingress.key in waiting for claim in serving)
+        if has_live_path or merged.is_behind_proxy or not self._is_serving(claimed):
+            return None
+        claims = (
+            replace(claim, waits_closed=claim.ingress.key in waiting) for claim in claimed.claims
+        )
+        closed = replace(claimed, claims=tuple(claims))
+        resource, obstacles = self.plan_resource(closed)
+        if resource is None:
+            return None
+        return replace(merged, claimed=closed, resource=resource, obstacles=obstacles)
 
     def _find_restrained_claims(self, merged: MergedHost, resource: Resource) -> Sequence[Claim]:
         """Return the claims that may expose nothing new, as they rely on another controller.
@@ -88,11 +143,7 @@ class ForeignProtectionCheck:
             # The guard holds a host that would bypass its protecting proxy.
             if left_proxy and left_proxy.protects:
                 return ()
-            return [
-                claim
-                for claim in claimed.claims
-                if lost_annotations.list_known_protections(claim.options)
-            ]
+            return [claim for claim in claimed.claims if claim.options.foreign_protection]
         # The guard knows what strangers reach through a proxy, or have reached before a take-over.
         if strictness is not None or merged.is_behind_proxy or left_proxy:
             return ()
@@ -124,8 +175,21 @@ class ForeignProtectionCheck:
         if entry and entry.spec_hash == serialise.hash_spec(resource.spec):
             return ()
         return unprotected_paths.select_claims_adding_paths(
-            claims, self.list_routes(), resource.spec, claimed.live
+            claims, self.routing.routes, resource.spec, claimed.live
         )
+
+
+def _with_sure_request(merged: MergedHost, serving: Sequence[Claim]) -> MergedHost:
+    """Return a host with a request for protection, if a claim has a login or an allow list.
+
+    The guard then blocks the host, unless it has such a protection in Pangolin.
+    """
+    for claim in serving:
+        lost = claim.options.foreign_protection
+        for protection in filter(lost_annotations.surely_keeps_strangers_out, lost):
+            cause = f"{claim.ingress.about.title} has {protection}, which Pangolin does not apply"
+            return replace(merged, protection_request=ProtectionRequest(claim.ingress.about, cause))
+    return merged
 
 
 def _is_public(resource: Resource, live: LiveResource | None) -> bool:

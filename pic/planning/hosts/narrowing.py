@@ -1,11 +1,12 @@
 """Takes from a kept or held host each way in that its sources no longer write. No I/O.
 
 Each access annotation is judged alone. If it is valid or absent, what it takes away is gone,
-whatever else is wrong with the host. If it is unclear, or its source is deleted or unread, its part
-stays as it is.
+whatever else is wrong with the host. An invalid or misspelt list counts item by item
+(`valid_items`). If anything else is unclear, or its source is deleted or unread, its part stays.
 
 The result never admits anyone new, and never lacks a login that the host had. It leaves alone the
-parts from Pangolin's dashboard for which there is no annotation.
+parts from Pangolin's dashboard for which there is no annotation. If no access that pic can write is
+narrow enough, the guard blocks the host.
 
 Other code changes the access of such a host too. `merge` adds what valid sources ask for, so that
 it can be approved, and drops the members that the dashboard has added. Several passes of the guard
@@ -24,7 +25,7 @@ from functools import cached_property
 from typing import Any
 
 from pic.model import names
-from pic.model.access_control.access import DENY, NO_ACCESS, Access
+from pic.model.access_control.access import DENY, NO_ACCESS, Access, AccessRule
 from pic.model.access_control.policy import (
     LOGINS,
     MEMBERS,
@@ -33,6 +34,7 @@ from pic.model.access_control.policy import (
     AccessPolicy,
     Part,
     make_declared_policy,
+    refuses_everyone,
 )
 from pic.model.access_control.secrets import Stamp
 from pic.model.access_control.widening import restrict_policy
@@ -46,6 +48,7 @@ from pic.planning.hosts import (
     logins,
     member_lists,
     target_limits,
+    valid_items,
     written_access,
 )
 from pic.planning.hosts.claims import Claim, ClaimedHost, Claims
@@ -94,6 +97,8 @@ class Narrower:
         live: LiveResource,
         sources: Sequence[Ingress],
         protectors: Sequence[Ingress],
+        *,
+        awaits_new_login: bool = False,
     ) -> Narrowed:
         """Return a host without the visitors whom its sources refuse.
 
@@ -104,11 +109,15 @@ class Narrower:
             live: The host as its target has it.
             sources: The Ingresses, routes and Gateways that decide who gets in.
             protectors: Those that may block the host, or give it a first login.
+            awaits_new_login: Whether only the held swap of its login keeps it from being private.
         """
         entry = self._request.memory.find_entry(live.host) or make_entry_from_live(live)
         before = effective_access.compute_policy_after(resource, live)
         unseen = written_access.find_unseen_annotations(entry, sources)
-        host = _Host(live, entry, self._read_sources(sources, entry), unseen)
+        valid = [
+            valid_items.with_valid_items(source, before, self._is_supported) for source in sources
+        ]
+        host = _Host(live, entry, self._read_sources(valid, entry), unseen)
         protecting = [
             claim for source in protectors for claim in self._read_sources([source], entry).separate
         ]
@@ -124,17 +133,18 @@ class Narrower:
             if self._request.snapshot.schema.access:
                 wanted = self._narrow_rules(self._narrow_login(wanted, host), host)
         after = restrict_policy(before, wanted)
-        # Pangolin cannot store an empty whitelist, and without it the host would have no login.
-        admits_nobody = (
-            after.emails == ()
-            and Part.EMAILS in after.managed
-            and not replace(after, emails=None).has_login
-        )
-        if admits_nobody:
-            after = after.with_parts_from(before, [Part.EMAILS])
+        # A block keeps the old list, so that the correction of a slip needs no approval.
+        is_slip = valid != list(sources) or not refuses_everyone(wanted.rules)
+        emptied = _find_emptied_list(before, after, may_refuse_everyone=not is_slip)
+        if emptied:
+            after = after.with_parts_from(before, [emptied])
         if after != before:
             resource = replace(resource, spec=resource.spec.with_policy(after))
-        return Narrowed(resource, admits_nobody)
+        lacks_privacy = not (after.private or awaits_new_login)
+        return Narrowed(resource, _describe_block_cause(host, emptied, lacks_privacy=lacks_privacy))
+
+    def _is_supported(self, rule: AccessRule) -> bool:
+        return not self._rules.list_unknown_values(Access(rules=(rule,)))
 
     def narrow_claimed_host(
         self, resource: Resource, live: LiveResource, claimed: ClaimedHost
@@ -188,13 +198,15 @@ class Narrower:
         """Return a policy with the login that the sources share, or else with that of any one."""
         if not self._request.snapshot.schema.access:
             return replace(policy, sso=any(map(self._needs_operator_sso, protecting)))
+        if access_merge.has_disjoint_whitelists(host.written.separate):
+            return policy  # The list of one source would admit visitors whom another refuses.
         alone = (_without_foreign_ways_in(claim, host.entry) for claim in protecting)
         credentials_first = sorted(alone, key=lambda claim: not claim.options.access.credentials)
         for claims in (host.written.separate, *([claim] for claim in credentials_first)):
             # A mistake gets the temporary block, since the end of SSO would need an approval.
             meant = claims if host.entry.sso else list(map(_without_accidental_sso, claims))
             access = self._merge_access(meant, host)
-            sso = access_merge.needs_sso([claim.options for claim in meant], access)
+            sso = access_merge.has_sso([claim.options for claim in meant])
             login = make_declared_policy(access.in_force, sso=sso, blocked=False)
             if login.has_login:
                 return policy.with_parts_from(login, LOGINS & login.managed)
@@ -264,8 +276,6 @@ class Narrower:
         own_parts = self._list_own_parts(policy, host)
         for part in MEMBERS if method is Part.SSO else (method,):
             value = getattr(usable, part)
-            if value is not None and part is Part.EMAILS:
-                value = access_merge.list_common_emails(claims)
             if value is None and part in SECRETS:
                 value = _find_new_version(getattr(policy, part), part, claims)
             if value is not None and (value != getattr(policy, part) or part in own_parts):
@@ -275,7 +285,7 @@ class Narrower:
         return policy
 
     def _narrow_rules(self, policy: AccessPolicy, host: _Host) -> AccessPolicy:
-        """Return a policy with the written rules. `restrict_policy` undoes that if any is wider."""
+        """Return a policy with the written rules. `restrict_policy` takes out what is wider."""
         claims = [_without_absent_login(claim, policy) for claim in host.written.combined]
         if not claims or policy.private or access_merge.has_rule_conflict(claims):
             return policy
@@ -304,6 +314,34 @@ class Narrower:
         )
         parts = {part for part in OPTIONAL if getattr(own, part) is not None}
         return parts | {Part.SSO} | {part for part in policy.managed if getattr(policy, part)}
+
+
+def _find_emptied_list(
+    before: AccessPolicy, after: AccessPolicy, *, may_refuse_everyone: bool
+) -> Part | None:
+    """Return the list on which narrowing has left nobody who can get in; else None."""
+    # Pangolin cannot store an empty whitelist, and without it the host would have no login.
+    is_only_login = Part.EMAILS in after.managed and not replace(after, emails=None).has_login
+    if after.emails == () and is_only_login:
+        return Part.EMAILS
+    if refuses_everyone(after.rules) and not (
+        may_refuse_everyone or refuses_everyone(before.rules)
+    ):
+        return Part.RULES
+    return None
+
+
+def _describe_block_cause(host: _Host, emptied: Part | None, *, lacks_privacy: bool) -> str:
+    """Return why a narrowed host still admits visitors whom its sources refuse; else empty."""
+    claims = host.written.separate
+    is_clear = not (host.unseen or any(claim.options.unclear for claim in claims))
+    if is_clear and access_merge.has_disjoint_whitelists(claims):
+        return "the whitelists of its sources have no address in common"
+    if emptied:
+        return f"{PREFIX}{PASSING[emptied]} admits none of its present visitors any more"
+    if lacks_privacy and any(claim.options.access.private for claim in claims):
+        return "it should be private, and pic cannot make it so yet"
+    return ""
 
 
 def _list_methods(policy: AccessPolicy) -> set[Part]:

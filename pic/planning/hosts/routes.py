@@ -102,7 +102,9 @@ class Routes:
         for claim in claims:
             self.add_default_backend(claim)
         if self.closed and not (self.routes or self.broken):
-            message = f"no rule for {self.host} has a backend. Add one, or delete the route"
+            message = (
+                f"each path of {self.host} is closed. Give one a backend, or delete the source"
+            )
             self.record_broken_path(claims[0].ingress, Reason.NO_PATHS, message)
 
     def add_paths(self, claim: Claim) -> None:
@@ -229,7 +231,7 @@ class Routes:
         closed = Backend(*CLOSED_ADDRESS, "http", match.path, match.match, match.priority)
         this_path = WrittenPath(path, claim, closed)
         self.written.append(this_path)
-        if claim.ingress.route and path.backend is None:
+        if claim.waits_closed or (claim.ingress.route and path.backend is None):
             self._close_path(this_path, None if self.can_close else _make_no_backend_problem(where))
             return
         try:

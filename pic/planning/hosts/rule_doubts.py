@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from pic.core.text import format_first_names
-from pic.model.access_control import rule_paths, rule_proof
-from pic.model.access_control.access import ALLOW, DENY, AccessRule
+from pic.model.access_control import meant_rules, rule_paths, rule_proof
+from pic.model.access_control.access import DENY, AccessRule
 from pic.model.access_control.policy import (
     DENY_EVERY_ADDRESS,
     is_exhaustive,
@@ -17,13 +17,9 @@ from pic.model.access_control.rule_kinds import Trait
 from pic.model.access_control.rule_lists import Rules
 from pic.model.access_control.shadowed_rules import find_shadowed_rules
 
-# How globs and regular expressions say "and everything below", as in `/admin*` or `/admin/.*`.
-_OPEN_END = re.compile(r"\(?/?(\.?\*\*?|\.\+)\)?\$?$")
 # Some characters that a rule has to encode, with the wildcards beside them. A comma counts too,
 # because it separates the rules of an annotation.
 _UNWRITABLE = re.compile(r"[^-\w.~&=+!$'();:@]+", re.ASCII)
-# A comma or a semicolon before another path or at the end, perhaps with that path's opening quote.
-_SEPARATOR = re.compile(r"[,;]'?(?=/|$)")
 _HIDDEN_FILES = "/.*"
 _UNSPECIFIED_ADDRESSES = ("0.0.0.0", "0.0.0.0/32", "::", "::/128")  # noqa: S104 - values of rules
 
@@ -33,20 +29,51 @@ class RuleDoubt(NamedTuple):
 
     Attributes:
         is_about_ending: Whether the doubt is that a `deny` only seems to refuse everyone else.
+        added: The meant rule, if pic has added it to the list.
     """
 
     rules: Rules
     message: str
     is_about_ending: bool = False
+    added: AccessRule | None = None
 
 
 def find_doubts(rules: Rules, *, has_login: bool) -> Iterator[RuleDoubt]:
-    """Yield every doubt about the rules of a host."""
+    """Yield every doubt about the written rules of a host, also where pic has added a rule."""
+    written = meant_rules.select_written_rules(rules)
     if has_login:
-        yield from _find_skipped_login(rules)
-    yield from find_unreliable_rules(rules, has_login=has_login)
+        yield from _find_skipped_login(written)
+    yield from find_unreliable_rules(written, has_login=has_login)
     yield from _find_seeming_folders(rules)
     yield from _find_seeming_endings(rules)
+
+
+def find_missed_denials(rules: Rules, *, has_login: bool, decodes_paths: bool) -> Iterator[str]:
+    """Yield a message for each `deny` that is known to let through requests that it means.
+
+    `decodes_paths` says whether Pangolin may decode the path of a rule.
+    """
+    shadowed = find_shadowed_rules(rules, has_login=has_login)
+    unplaced = dict(meant_rules.find_open_folders(rules))
+    denials = [rule for rule in rules if rule.action == DENY]
+    plain = [rule for rule in denials if not rule.depends_on_version]
+    for rule in denials:
+        if rule in shadowed:
+            yield f"{rule} stops nobody below {shadowed[rule]}. Move it above that rule"
+        elif rule in unplaced:
+            yield (
+                f"{rule} leaves paths below it open, and pic cannot add {unplaced[rule]} without"
+                " hiding an exception. Write the rule that you mean"
+            )
+        elif rule.depends_on_version and not (decodes_paths or _is_refused_anyway(rule, plain)):
+            yield (
+                f"{rule} stops nobody, because this Pangolin does not decode the path of a rule."
+                f" {_advise_plain_path(rule)}"
+            )
+
+
+def _is_refused_anyway(rule: AccessRule, denials: Iterable[AccessRule]) -> bool:
+    return any(rule_proof.includes(denial, rule) for denial in denials)
 
 
 def find_unreliable_rules(rules: Rules, *, has_login: bool) -> Iterator[RuleDoubt]:
@@ -61,7 +88,7 @@ def find_unreliable_rules(rules: Rules, *, has_login: bool) -> Iterator[RuleDoub
                 " mean that, name a path that the browser requests"
             )
             yield RuleDoubt((rule,), message)
-        if _has_separator(rule):
+        if meant_rules.has_separator(rule):
             message = (
                 f"{rule} has only one path, because Pangolin takes a comma or a semicolon for a"
                 f" part of it. {_advise_separate_rules(rule)}"
@@ -84,26 +111,30 @@ def find_unreliable_rules(rules: Rules, *, has_login: bool) -> Iterator[RuleDoub
 
 def _find_seeming_folders(rules: Rules) -> Iterator[RuleDoubt]:
     """Yield a doubt for each `deny` or `pass` that leaves open a part of the folder it names."""
-    for position, rule in enumerate(rules):
-        meant = _guess_folder_rule(rule)
-        if meant is None or meant in rules:
-            continue
-        with_meant = (*rules[:position], meant, *rules[position:])
-        if rule_proof.admits_no_more(with_meant, rules, may_have_login=True):
-            continue
+    for rule, meant in meant_rules.find_open_folders(meant_rules.select_written_rules(rules)):
         effect = "refuse" if rule.action == DENY else "require the login for"
+        added = meant if meant in rules else None
+        remedy = f"So pic adds {meant}" if added else f"To {effect} those paths, add {meant}"
         message = (
             f"{rule} does not {effect} every path below {meant.value.removesuffix('/*')}, because"
-            f" a * within a segment ends at the next slash, and a dot is only a dot. To {effect}"
-            f" those paths, add {meant}"
+            f" a * within a segment ends at the next slash, and a dot is only a dot. {remedy}"
         )
-        yield RuleDoubt((rule,), message)
+        yield RuleDoubt((rule,), message, added=added)
 
 
 def _find_seeming_endings(rules: Rules) -> Iterator[RuleDoubt]:
     """Yield a doubt for each `deny` below some exceptions that only looks like "everyone else"."""
+    if any(rule.is_added and rule == meant_rules.DENY_IPV6 for rule in rules):
+        message = (
+            f"{meant_rules.DENY_IPV4} refuses only visitors with IPv4, and not everyone else."
+            f" So pic adds {meant_rules.DENY_IPV6}"
+        )
+        yield RuleDoubt(
+            (meant_rules.DENY_IPV4,), message, is_about_ending=True, added=meant_rules.DENY_IPV6
+        )
     if is_exhaustive(select_reachable_rules(rules)):
         return
+    rules = meant_rules.select_written_rules(rules)
     for position, rule in enumerate(rules):
         exceptions = [earlier for earlier in rules[:position] if earlier.action != DENY]
         if rule.value == _HIDDEN_FILES:
@@ -123,21 +154,16 @@ def _describe_seeming_ending(rule: AccessRule, rules: Rules) -> str:
         return ""
     if rule.match in ("ip", "cidr") and rule.value in _UNSPECIFIED_ADDRESSES:
         return "that one address"
-    decides_ipv6 = any(other.value in ("::/0", "ALL") for other in rules)
-    if (rule.match, rule.value) == ("cidr", "0.0.0.0/0") and rule == rules[-1] and not decides_ipv6:
+    if rule == meant_rules.DENY_IPV4 and meant_rules.lacks_ipv6_ending(rules):
         return "visitors with IPv4"
-    if rule.match != "path" or _OPEN_END.sub("", rule.value).strip("/*"):
+    if rule.match != "path" or meant_rules.OPEN_END.sub("", rule.value).strip("/*"):
         return ""
     return "the home page" if rule.value == "/" else "some paths"
 
 
-def _has_separator(rule: AccessRule) -> bool:
-    return rule.match == "path" and bool(_SEPARATOR.search(rule.value))
-
-
 def _advise_separate_rules(rule: AccessRule) -> str:
     """Return the rules that a path with separators probably stands for, as advice."""
-    parts = filter(None, _SEPARATOR.split(rule.value))
+    parts = filter(None, meant_rules.SEPARATOR.split(rule.value))
     paths = (part.removeprefix("/'").rstrip(",;'") for part in parts)
     meant = [AccessRule(rule.action, rule.match, path) for path in paths]
     # `/*;/*` and `/..;/admin` are meant as one path, and a part of them may match every request.
@@ -208,19 +234,3 @@ def _find_skipped_login(rules: Rules) -> Iterator[RuleDoubt]:
         f" write the rules {_format_list(meant, sorted(DENY_EVERY_ADDRESS, key=str))}"
     )
     yield RuleDoubt(tuple(skipping), message)
-
-
-def _guess_folder_rule(rule: AccessRule) -> AccessRule | None:
-    """Return `deny path /admin/*`, or such a `pass`, for a rule that only looks like it."""
-    if rule.action == ALLOW or rule.match != "path" or rule.value.endswith("/*"):
-        return None
-    if rule.depends_on_version or _has_separator(rule):
-        return None  # The guess would have the same flaw.
-    folder = _OPEN_END.sub("", rule.value)
-    # Without a folder, the rule is like `/.*`, which rightly refuses hidden files.
-    if folder == rule.value or not folder.strip("/*"):
-        return None
-    # `/wp-*` stands for several folders, none of which is called `/wp-`.
-    if folder.endswith(("-", "_")):
-        folder += "*"
-    return AccessRule(rule.action, "path", f"{folder.removesuffix('/')}/*")

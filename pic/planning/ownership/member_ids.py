@@ -87,22 +87,24 @@ class MemberIndex:
         }
         stored_access = entry.stored_access
         unproven = []
+        replaced = self._list_replaced_users(entry) if part is Part.USERS else []
         for name, stored_id in self._list_deployed_ids(entry, part):
             id_of_name = self._ids[part].get(name, "")
             if not id_of_name or stored_id not in ("", id_of_name):
                 stored_access = stored_access or entry.access
+            if name in replaced:
+                continue
             member_id = self._identify_member(entry, part, name, stored_id)
             if member_id is None:
                 unproven.append(name)
                 ids[name] = stored_id
                 continue
-            # A member who was deleted from the organisation keeps the stored name. So if someone
-            # creates an account with that name again, the new account gets the access.
+            # A member who was deleted from the organisation keeps the stored name.
             present = self._names[part].get(member_id, name)
             ids[present] = member_id
             if present != name and not self._fits_only(name, part, present):
                 former_names[part, (name,), present] = FormerName(part, (name,), present, member_id)
-        if ids:
+        if ids or replaced:
             entry = entry.with_members(part, dict(sorted(ids.items())))
         return replace(
             entry,
@@ -110,6 +112,21 @@ class MemberIndex:
             stored_access=stored_access,
             unproven_roles=(*entry.unproven_roles, *unproven),
         )
+
+    def _list_replaced_users(self, entry: HostEntry) -> list[str]:
+        """Return the users of a live host whose account is deleted, and whose name another has.
+
+        They leave the entry, so that the other account needs an approval like any added user.
+        """
+        if entry.host not in self._own_resources:
+            return []  # After a new install of Pangolin, every account is another one.
+        return [
+            name
+            for name, stored_id in entry.index_member_ids(Part.USERS).items()
+            if stored_id
+            and stored_id not in self._names[Part.USERS]
+            and name in self._ids[Part.USERS]
+        ]
 
     def _identify_member(
         self, entry: HostEntry, part: Part, name: str, stored_id: str

@@ -49,8 +49,8 @@ from pic.planning.ownership.other_stacks import (
 from pic.planning.ownership.owner_kinds import OwnerKind, Ownership
 from pic.settings.parse import Settings
 
-# How long pic remembers the protection of a host that is gone.
-_PROTECTION_REMEMBERED_FOR = timedelta(days=30)
+# How long pic remembers what a user has approved for a host that is gone.
+_APPROVALS_REMEMBERED_FOR = timedelta(days=30)
 
 
 NO_REGISTER = Register()
@@ -248,11 +248,10 @@ class Memory:
     def remembers_protection(self, entry: AnyEntry) -> bool:
         """Say whether an entry has a protection that pic still remembers after the removal.
 
-        pic remembers it for 30 days, but not for DNS records or preview environments.
+        That has no time limit, but does not apply to DNS records or preview environments.
         """
         return (
             isinstance(entry, HostEntry)
-            and not has_expired(entry.gone, self.now, _PROTECTION_REMEMBERED_FOR)
             # Even the entry of a preview environment counts if its host is held because it would
             # bypass the login of another host (`second_name_of`). That other host may still be
             # online.
@@ -274,7 +273,7 @@ class Memory:
         the host leads to, such as a route of another namespace.
         """
         has_approvals = isinstance(entry, HostEntry) and bool(entry.shared)
-        return has_approvals and not has_expired(entry.gone, self.now, _PROTECTION_REMEMBERED_FOR)
+        return has_approvals and not has_expired(entry.gone, self.now, _APPROVALS_REMEMBERED_FOR)
 
     def find_inherited_entry(self, host: str) -> OtherStackEntry[HostEntry] | None:
         """Return the entry of another stack that has a host now or had it last; else None."""
@@ -484,6 +483,7 @@ def _make_renamed_entry(old: HostEntry, host: str) -> HostEntry:
         user_ids=old.user_ids,
         former_names=old.former_names,
         stored_access=old.stored_access,
+        cut_lists=old.cut_lists,
         unproven_roles=old.unproven_roles,
         unmanaged=old.unmanaged,
         withheld=old.withheld,

@@ -44,7 +44,7 @@ from pic.model.register import (
     RegisterStatus,
     choose_bucket,
 )
-from pic.planning.ownership import edits, moves, write_notes
+from pic.planning.ownership import bucket_size, edits, moves, write_notes
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.member_ids import MemberIndex
 from pic.planning.ownership.memory import Memory
@@ -78,6 +78,7 @@ _UNVERSIONED = (
     "dropped_denials",
     "rules_while_open",
     "displaced_rules",
+    "cut_lists",
 )
 # Returns the fields of an entry whose change raises its serial.
 _CONTENT_GETTERS = {
@@ -361,6 +362,7 @@ class RegisterBuilder:
             bypassed=bypassed,
             opened_behind_block=host in self.opened_behind_blocks,
             displaced_rules=self.displaced_rules.get(host),
+            cut_lists=resource.cut_lists,
         )
         if registered and lives and lives[0].is_observed:
             is_confirmed = self.memory.is_confirmed(host)
@@ -615,9 +617,9 @@ class RegisterBuilder:
             )
             is_same = bucket_hosts == old_hosts[digit] and bucket_records == old_records[digit]
             if not is_same or current != stored.buckets.get(digit):
-                bucket_hosts = self._without_expired(bucket_hosts)
                 taken = self._select_taken_records(bucket_records)
                 bucket_records = self._without_expired(bucket_records) | taken
+                bucket_hosts = self._select_host_entries(bucket_hosts, bucket_records)
                 bucket = replace(current, serial=current.serial + 1)
             if bucket_hosts or bucket_records:
                 kept_hosts.update(bucket_hosts)
@@ -637,8 +639,20 @@ class RegisterBuilder:
             name: entry for name, entry in entries.items() if entry.host in self.foreign_records
         }
 
+    def _select_host_entries(
+        self, hosts: Mapping[str, HostEntry], records: Mapping[str, RecordEntry]
+    ) -> dict[str, HostEntry]:
+        """Return the unexpired entries of a bucket, and the remembered protections that fit."""
+        needed = self._without_expired(hosts)
+        expired = (entry for host, entry in hosts.items() if host not in needed)
+        memories = bucket_size.select_fitting_memories(
+            [*needed.values(), *records.values()],
+            list(filter(self.memory.remembers_protection, expired)),
+        )
+        return needed | {entry.host: entry for entry in memories}
+
     def _without_expired(self, entries: Mapping[str, Entry]) -> dict[str, Entry]:
-        """Return the entries that still matter: present, lately removed, protected or approved.
+        """Return the entries that must stay: present, lately removed or approved.
 
         The entry of a held host matters too, since the digest that this run prints covers it.
         """
@@ -649,7 +663,6 @@ class RegisterBuilder:
             if not entry.gone
             or name in self.held
             or memory.is_recent(entry.gone)
-            or memory.remembers_protection(entry)
             or memory.remembers_approvals(entry)
             or self._is_served_by_others(entry)
         }

@@ -4,8 +4,9 @@ A value that Pangolin would refuse, or would take for something else, never leav
 parser is as strict as Pangolin, and stricter where a value is probably a mistake.
 """
 
+import json
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 from functools import lru_cache
 
@@ -13,6 +14,7 @@ import yaml
 
 from pic.core import lists
 from pic.model.access_control.access import ALLOW, DENY, PASS, AccessRule
+from pic.model.access_control.meant_rules import with_meant_rules
 from pic.model.access_control.rule_kinds import RULE_KINDS
 from pic.model.access_control.rule_values import strip_punctuation
 from pic.model.backends import RewriteType
@@ -94,20 +96,59 @@ def parse_rules(text: str) -> tuple[AccessRule, ...]:
     """Parse the annotation `rules` into access rules, in their order and without duplicates.
 
     The text is a YAML list, or a string with commas, of rules such as `allow cidr 10.0.0.0/8`.
-    Anything else raises an `UnusableError` that says what the value must be.
+    Anything else raises an `UnusableError` that says what the value must be. The result also has
+    the rules that the written ones plainly mean.
     """
-    rules = (
-        _build_rule(number, action, match, strip_punctuation(value) if match == "path" else value)
-        for number, (action, match, value) in enumerate(_split_rules(text), 1)
+    numbered = enumerate(_split_rules(text), 1)
+    rules = (_build_written_rule(number, *tokens) for number, tokens in numbered)
+    return with_meant_rules(tuple(dict.fromkeys(rules)))
+
+
+def _build_written_rule(number: int, action: str, match: str, value: str) -> AccessRule:
+    return _build_rule(
+        number, action, match, strip_punctuation(value) if match == "path" else value
     )
-    return tuple(dict.fromkeys(rules))
 
 
 @lru_cache(maxsize=1024)
 def parse_literal_rules(text: str) -> tuple[AccessRule, ...]:
-    """Parse a list like `parse_rules`, but leave its commas and quotes in each path."""
+    """Parse a list like `parse_rules`, but add no rule, and leave commas and quotes in paths."""
     rules = (_build_rule(number, *tokens) for number, tokens in enumerate(_split_rules(text), 1))
     return tuple(dict.fromkeys(rules))
+
+
+def salvage_names(text: str, old: Iterable[str], *, are_emails: bool) -> tuple[str, ...]:
+    """Return the valid items of an invalid list, and the `old` names within its other items."""
+    names: set[str] = set()
+    for item in lists.split_items(text):
+        try:
+            names.update(parse_emails(json.dumps(item)) if are_emails else _check_name(item))
+        except UnusableError:
+            names.update(name for name in old if name.lower() in item.lower())
+    return tuple(sorted(names))
+
+
+def _check_name(item: str) -> list[str]:
+    _check_names({item.expandtabs()} - {""})
+    return [item]
+
+
+def salvage_rules(text: str, old: Collection[AccessRule]) -> list[AccessRule]:
+    """Return the valid items of an invalid list of rules, and the `old` rules within the others."""
+    try:
+        listed = _load_yaml(text)
+    except UnusableError:
+        listed = None
+    if isinstance(listed, str):
+        listed = lists.split_items(text)
+    rules = []
+    for item in listed if isinstance(listed, list) else [text]:
+        try:
+            rules.append(_build_written_rule(1, *_split_rule(1, item)))
+        except UnusableError:
+            words = " ".join(map(str, item)) if isinstance(item, list) else str(item)
+            rules += (rule for rule in find_rules_in_comment(words) if rule in old)
+    return list(dict.fromkeys(rules))
 
 
 def find_doubtful_rule_comments(text: str) -> list[str]:

@@ -76,6 +76,8 @@ _CREDENTIAL_OR_PRIVATE_KEYS = frozenset({*SECRET_REFS.values(), VISIBILITY})
 RESTRICTING = PROTECTING.union(WHO_PASSES)
 # The similarity of a name with two typos, such as `blok-acess`, to the right one.
 _TWO_TYPOS_SIMILARITY = 0.85
+# Without pic's prefix, a name of up to this length has no typos: `slo` is not `sso`.
+_SHORT_NAME = 5
 # Words about who gets in. `access` and `secret` are none, as in `enable-access-log`.
 _PROTECTING_WORDS = re.compile(
     r"allow|auth(?!ors?\b)|basic|block|credential|deni|deny|emails|login|pass(?!through)|"
@@ -122,6 +124,7 @@ class IngressOptions:
         no_sso: The annotation `sso` is false.
         credential_unreadable: An annotation for a credential or for a private host is unreadable.
         protection_unreadable: The same for any protection, so a live host must not stay open.
+        invalid: The annotations that have the right key and an invalid value.
         unreadable: The annotations for which `protection_unreadable` is true.
         has_rule_conflict: The rules refuse everyone only because those of a route and of its
             Gateway were merged.
@@ -150,6 +153,7 @@ class IngressOptions:
     credential_unreadable: bool = field(default=False, compare=False)
     protection_unreadable: bool = field(default=False, compare=False)
     unreadable: frozenset[str] = field(default=frozenset(), compare=False)
+    invalid: frozenset[str] = field(default=frozenset(), compare=False)
     has_rule_conflict: bool = field(default=False, compare=False)
     role_lists: tuple[tuple[str, ...], ...] = field(default=(), compare=False)
     unclear: frozenset[str] = field(default=frozenset(), compare=False)
@@ -222,13 +226,54 @@ def read(
     ours = {
         key.removeprefix(PREFIX): value for key, value in values.items() if key.startswith(PREFIX)
     }
-    without_prefix = (LookAlike(key, key, values[key]) for key in sorted(values) if key in NAMES)
-    look_alikes = (*without_prefix, *LOOK_ALIKES.find_all(values, labels or {}))
+    look_alikes = find_look_alikes(values, labels)
     return (
         _Reader(ours, look_alikes).parse_options(namespace, inherited)
         if ours or look_alikes
         else NO_OPTIONS
     )
+
+
+def find_look_alikes(
+    values: Mapping[str, str | None], labels: Mapping[str, str] | None = None
+) -> tuple[LookAlike, ...]:
+    """Return the keys that lack pic's prefix, and then those that misspell it or are labels."""
+    without_prefix = (
+        LookAlike(key, name, values[key], lacks_prefix=True)
+        for key in sorted(values)
+        if (name := key if key in NAMES else _resolve_stray_protection(key, values[key]))
+    )
+    return (*without_prefix, *LOOK_ALIKES.find_all(values, labels or {}))
+
+
+@lru_cache(maxsize=4096)  # each annotation of each object comes here, and few keys are distinct
+def resolve_stray_key(key: str) -> str | None:
+    """Return the protection that a key names under another prefix or none, as `SSO` does."""
+    if key.startswith(PREFIX) or key in peers.KEYS or LOOK_ALIKES.resolve_typo(key):
+        return None
+    written = key.rpartition("/")[2]
+    name = LOOK_ALIKES.resolve_key(f"{PREFIX}{written}")
+    is_plain = len(written) > _SHORT_NAME or written.lower() == name
+    return name if name in RESTRICTING and is_plain else None
+
+
+def _resolve_stray_protection(key: str, value: str | None) -> str | None:
+    """Return the protection that a stray key names, if its value asks for that; else None.
+
+    Other tools have `visibility` and `rules` too, so these count only with a value of pic's.
+    """
+    name = resolve_stray_key(key)
+    if name == VISIBILITY:
+        return name if (value or "").strip().lower() == "private" else None
+    if name == "rules":
+        return name if _FIRST_ACTION.match(value or "") else None
+    is_off = parse_switch({key: value}, key) is Switch.OFF
+    return None if is_off else name
+
+
+def may_be_meant(alike: LookAlike) -> bool:
+    """Say whether a look-alike of a protection is meant for pic, and not for another tool."""
+    return not alike.lacks_prefix or _resolve_stray_protection(alike.key, alike.value) is not None
 
 
 def read_rules(value: str | None) -> tuple[AccessRule, ...]:
@@ -249,20 +294,11 @@ def asks_for_protection(key: str, value: str | None) -> bool:
 
 
 def is_bare_protection(source: Ingress, key: str) -> bool:
-    """Say whether an annotation would add a protection if it had pic's prefix.
-
-    Other tools have `visibility` and `rules` too, so these count only with a value of pic's.
-    """
+    """Say whether an annotation would add a protection if it had pic's prefix and spelling."""
     value = source.annotations[key]
-    full_key = f"{PREFIX}{key}"
-    # If the full key says the same, the protection is in place.
-    if key not in RESTRICTING or (full_key, value) in source.annotations.items():
-        return False
-    if key == VISIBILITY:
-        return (value or "").strip().lower() == "private"
-    if key == "rules":
-        return _FIRST_ACTION.match(value or "") is not None
-    return asks_for_protection(full_key, value)
+    name = _resolve_stray_protection(key, value)
+    # If the right key says the same, the protection is in place.
+    return name is not None and (f"{PREFIX}{name}", value) not in source.annotations.items()
 
 
 def suggest_name(name: str) -> str:
@@ -418,6 +454,7 @@ class _Reader:
         return replace(
             options,
             unclear=unclear,
+            invalid=frozenset(self.invalid),
             sso_by_mistake=options.sso and not self.means_sso(options.access, unclear),
             is_kept=bool(self.unreadable),
             hosts_unknown=bool(name_errors),
@@ -442,7 +479,7 @@ class _Reader:
         switch = parse_switch(self.values, "sso", null=Switch.UNREADABLE)
         return (
             switch in (Switch.ON, Switch.UNREADABLE)
-            or any(alike.name == "sso" and _may_mean_on(alike) for alike in self.look_alikes)
+            or any(alike.name == "sso" and _is_applied(alike) for alike in self.look_alikes)
             or bool(access.private)
             or any(name in self.values and name not in unclear for name in IMPLY_SSO)
         )
@@ -518,7 +555,7 @@ class _Reader:
         # protection, so the null counts as unreadable, and an unreadable value protects.
         state = self.parse_switch(name, effect, null=Switch.UNREADABLE)
         return state in (Switch.ON, Switch.UNREADABLE) or any(
-            alike.name == name and _may_mean_on(alike) for alike in self.look_alikes
+            alike.name == name and _is_applied(alike) for alike in self.look_alikes
         )
 
     def parse_login(self) -> bool:
@@ -674,6 +711,15 @@ def _may_mean_on(alike: LookAlike) -> bool:
     )
 
 
+def _is_applied(alike: LookAlike) -> bool:
+    """Say whether pic applies a misspelt switch.
+
+    A key that is both misspelt and without the prefix gets a temporary block instead. It may
+    belong to another tool, and taking a login away again would need an approval.
+    """
+    return _may_mean_on(alike) and (alike.key == alike.name or not alike.lacks_prefix)
+
+
 def _is_risky_typo(alike: LookAlike) -> bool:
     """Say whether a misspelt annotation is so risky that its source's hosts must stay unchanged.
 
@@ -682,7 +728,7 @@ def _is_risky_typo(alike: LookAlike) -> bool:
     annotation that is meant, without pic's prefix.
     """
     # A key without any prefix may belong to another tool, so it freezes no existing host.
-    if alike.key == alike.name:
+    if alike.lacks_prefix:
         return False
     # If pic guessed that it means `enabled: "false"`, it would delete a live host.
     if alike.name == "enabled":
@@ -702,14 +748,14 @@ def _describe_look_alike(alike: LookAlike) -> str:
     key = alike.key[:MOST_SHOWN]
     right_key = f"{PREFIX}{alike.name}"
     message = f"{key} is not a known annotation; did you mean {right_key}?"
-    lacks_prefix = key == alike.name
+    lacks_prefix = alike.lacks_prefix
     if lacks_prefix:
         message = f"the annotation {key} lacks pic's prefix; did you mean {right_key}?"
     if alike.is_label:
         message = f"{key} is a label. Write it as the annotation {right_key}."
     if _is_risky_typo(alike):
         return f"{message} Until then {KEPT}"
-    if alike.name not in PROTECTING or not _may_mean_on(alike):
+    if alike.name not in PROTECTING or not _is_applied(alike):
         return f"{message} Until then pic does not apply it" if lacks_prefix else message
     effect = _EFFECTS[alike.name]
     if lacks_prefix:

@@ -42,12 +42,15 @@ class LookAlike:
     Attributes:
         name: The annotation that is meant, without its prefix.
         is_label: Whether the key is a label. The right key does not count there either.
+        lacks_prefix: Whether the key has no prefix, or one that is nothing like pic's. It may then
+            belong to another tool.
     """
 
     key: str
     name: str
     value: str | None
     is_label: bool = False
+    lacks_prefix: bool = False
 
 
 class LookAlikes:

@@ -44,6 +44,7 @@ class ExpectedAccess:
         reduced: The policy without the further ways in that the obstacles are about; None if they
             may be about more. A host that meets it has no gap.
         requires_removal: Whether it is a port that has to go, since a port has no login or block.
+        missed_denials: Why some `deny` rules of the policy do not stop what they mean.
     """
 
     policy: AccessPolicy = OPEN
@@ -53,6 +54,7 @@ class ExpectedAccess:
     is_deployed: bool = False
     reduced: AccessPolicy | None = None
     requires_removal: bool = False
+    missed_denials: Sequence[str] = ()
 
     @property
     def needs_login(self) -> bool:
@@ -77,8 +79,12 @@ def find_gaps(expected: ExpectedAccess, live: LiveResource) -> Iterator[HostProb
         expected = replace(expected, policy=expected.reduced, obstacles=())
     if why := _describe_unread_access(expected, live):
         yield make_unverified(why)
-    if is_closed(actual):
-        return
+    if not is_closed(actual):
+        yield from _find_shortfalls(expected, actual)
+
+
+def _find_shortfalls(expected: ExpectedAccess, actual: AccessPolicy) -> Iterator[HostProblem]:
+    """Yield the most telling way in which a host that is not closed admits too many visitors."""
     if expected.obstacles:
         yield _make_obstacle_problem(expected.obstacles[0], actual)
     elif shortfall := _describe_shortfall(expected, actual):
@@ -86,6 +92,9 @@ def find_gaps(expected: ExpectedAccess, live: LiveResource) -> Iterator[HostProb
     elif expected.requires_login and not (actual.has_login or actual.certificate):
         advice = f"Add {PREFIX}sso or {PREFIX}password-secret-ref"
         yield make_not_in_force(f"it has no login, in spite of {REQUIRE_LOGIN}", advice)
+    elif expected.missed_denials:
+        message, _, advice = expected.missed_denials[0].rpartition(". ")
+        yield make_not_in_force(message, advice)
 
 
 def select_comparable_policy(live: LiveResource) -> AccessPolicy:

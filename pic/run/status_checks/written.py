@@ -6,7 +6,8 @@ from typing import Any
 
 from pic.model import names
 from pic.model.access_control.access import NO_ACCESS, Access
-from pic.model.access_control.policy import OPTIONAL, Part, make_declared_policy
+from pic.model.access_control.coverage import Coverage, measure_coverage
+from pic.model.access_control.policy import OPTIONAL, AccessPolicy, Part, make_declared_policy
 from pic.model.ingress import Ingress
 from pic.model.notices import Reason, Stop
 from pic.model.plan import LiveResource, Resource
@@ -17,6 +18,7 @@ from pic.planning.hosts import (
     access_merge,
     logins,
     member_lists,
+    rule_doubts,
     target_limits,
     written_access,
 )
@@ -97,9 +99,9 @@ class WrittenAccessReader:
             claims = RoleSlips(snapshot.published, entry, live).correct_claims(checked.claims)
             access = self._merge_access(claims, entry)
         obstacles += self._find_unclear_protections(claims)
-        unmet_keys = list(_find_unmet_keys(sources, claims, live))
+        unmet_keys = [*_find_unmet_keys(sources, claims, live), *self._list_unmet_signs(live)]
         options = [claim.options for claim in claims]
-        sso = access_merge.needs_sso(options, access) or (entry.sso and Part.SSO in unseen)
+        sso = access_merge.has_sso(options) or (entry.sso and Part.SSO in unseen)
         if self._settings.default_login and not any(map(logins.decides_login, options)):
             sso = self._needs_default_login(sources, live, entry)
         access = self._fill_unnamed_parts(access, entry, unseen)
@@ -117,6 +119,26 @@ class WrittenAccessReader:
             requires_login=any(source_options.require_login for source_options in options),
             obstacles=(*obstacles, *unmet_keys),
             outdated=_find_outdated_credentials(access, live, self.memory),
+            missed_denials=self._list_missed_denials(policy, live),
+        )
+
+    def _list_unmet_signs(self, live: LiveResource) -> Sequence[Stop]:
+        """Return the signs of a protection that pic does not apply, if a host is public."""
+        requested = self._requested_access.get(live.key)
+        is_public = measure_coverage(live.policy) is Coverage.NONE
+        return requested.unsure_signs if requested and is_public else ()
+
+    def _list_missed_denials(self, asked: AccessPolicy, live: LiveResource) -> list[str]:
+        if not asked.rules:
+            return []
+        published = self._snapshot.published
+        # No answer of Pangolin says whether it decodes paths, but every version with `method` does.
+        is_old = published is not None and "method" in published.missing_rule_kinds
+        has_login = asked.has_login or live.policy.has_login
+        return list(
+            rule_doubts.find_missed_denials(
+                asked.rules, has_login=has_login, decodes_paths=not is_old
+            )
         )
 
     def _needs_default_login(

@@ -28,10 +28,13 @@ def find_unmet_keys(
     # Each such key has a problem, and few sources have any.
     if not options.problems:
         return
-    for request in unclear_protection.list_unapplied_requests(source, options):
-        if not request.is_met_by(actual):
-            yield Stop(Reason.UNKNOWN_ANNOTATION, request.cause)
-    yield from find_unmet_refusals(source, actual)
+    requests = unclear_protection.list_unapplied_requests(source, options)
+    unmet = [
+        Stop(Reason.UNKNOWN_ANNOTATION, request.cause)
+        for request in requests
+        if not request.is_met_by(actual)
+    ]
+    yield from unmet or find_unmet_refusals(source, actual)
 
 
 def find_unmet_refusals(source: Ingress, actual: AccessPolicy) -> Iterator[Stop]:
@@ -49,7 +52,12 @@ def find_unmet_refusals(source: Ingress, actual: AccessPolicy) -> Iterator[Stop]
 def _refuses_more(source: Ingress, key: str, actual: AccessPolicy) -> bool:
     """Say whether a key is wrong, and may ask to refuse a request that `actual` does not refuse."""
     value = source.annotations[key]
-    is_bare_list = key == "rules" and annotations.is_bare_protection(source, key)
+    stray = (
+        annotations.resolve_stray_key(key) if annotations.is_bare_protection(source, key) else None
+    )
+    if stray == "block-access":
+        return True
+    is_bare_list = stray == "rules"
     if not (is_bare_list or annotations.is_unknown(key)):
         return False
     if rules := annotations.read_rules(value):
@@ -59,7 +67,7 @@ def _refuses_more(source: Ingress, key: str, actual: AccessPolicy) -> bool:
     name = key.removeprefix(PREFIX)
     if annotations.resembles_protection(key, value):
         return annotations.suggest_name(name) in ("block-access", "rules")
-    is_recognised = unclear_protection.is_doubtful(key, value, is_strict=False)
+    is_recognised = unclear_protection.is_doubtful(key, value)
     return is_recognised and bool(_REFUSING_WORDS.search(name))
 
 

@@ -48,7 +48,7 @@ class Needs:
         names: The private resources if the key may list them, since a new host may meet one.
         credentials: The names in `access.CREDENTIALS` that are in use.
         providers: The identity providers, since one is named.
-        rule_kinds: Which kinds of rule Pangolin has, since one is named that some versions lack.
+        rule_kinds: Which kinds of rule Pangolin has, since a rule depends on its version.
     """
 
     members: bool = False
@@ -144,7 +144,7 @@ def _may_be_private(visibility: str) -> bool:
 
 
 def _has_newer_kind(rule_list: str) -> bool:
-    """Say whether an annotation `rules` has a kind of rule that older Pangolins lack.
+    """Say whether an annotation `rules` has a rule that older Pangolins lack or misread.
 
     `deny method POST` has such a kind, and `deny path /method` has none. Planning takes no rule
     from a list that it cannot parse, so such a list has none either.
@@ -155,7 +155,7 @@ def _has_newer_kind(rule_list: str) -> bool:
         rules = access_values.parse_rules(rule_list.strip())
     except access_values.UnusableError:
         return False
-    return any(rule.kind in NEWER_KINDS for rule in rules)
+    return any(rule.kind in NEWER_KINDS or rule.depends_on_version for rule in rules)
 
 
 def _list_source_annotations(raw: RawSnapshot) -> list[Raw]:

@@ -13,6 +13,7 @@ from pic.core import wording
 from pic.core.text import format_first_names
 from pic.model.access_control.access import ALLOW, CREDENTIALS, DENY, AccessRule
 from pic.model.access_control.policy import MEMBERS, Part
+from pic.model.access_control.widening import may_narrow_rules
 from pic.model.names import INGRESS
 from pic.model.register import Barrier
 from pic.planning.guard import kinds
@@ -124,6 +125,8 @@ def describe_wider_access(
         # The default text says that the host keeps its roles or users. But a host with only `sso`
         # admits just administrators, and has no roles or users to keep.
         meanwhile = f"lets in no further {' or '.join(parts)}"
+    elif Part.RULES in parts and may_narrow_rules(change.access.before):
+        meanwhile = "admits only visitors whom both its old and its new access admit"
     reason = _with_judgement(_explain_wider_access(change, is_certain=is_certain), change)
     return HoldText(reason=reason, meanwhile=meanwhile)
 
@@ -134,13 +137,20 @@ def _explain_wider_access(
     _, new = format_old_and_new(change)
     remarks = dict.fromkeys(widening.remark for widening in change.widenings if widening.remark)
     reason = "; ".join((f"more visitors would get in: {new}", *remarks))
-    edits = []
-    if any(widening.part is Part.RULES for widening in change.widenings):
-        edits = _list_stricter_edits(change.subject.approved.rules, change.access.wanted.rules)
-    if edits:
+    if change.access.returns:
+        reason += (
+            ". Pangolin no longer has that, so someone has taken it off in the dashboard. To keep"
+            " it off, remove it from the annotation"
+        )
+    before = change.access.before
+    waiting = []
+    widens_rules = any(widening.part is Part.RULES for widening in change.widenings)
+    if widens_rules and not may_narrow_rules(before):
+        waiting = _list_stricter_edits(before.rules, change.access.wanted.rules)
+    if waiting:
         delay = "this waits too" if is_certain else "a hold would also delay this"
         reason += (
-            f". pic writes a list of rules only as a whole, so {delay}: {format_first_names(edits)}"
+            f". Rules that pic has not set stay whole, so {delay}: {format_first_names(waiting)}"
         )
     if isinstance(change, kinds.VisibilityChange) and change.ends_block:
         reason += ". The access block would also end"

@@ -36,6 +36,7 @@ def select_gateway_defaults(gateway: Ingress) -> dict[str, str | None]:
         if key.startswith(PREFIX)
         or key in annotations.NAMES
         or annotations.LOOK_ALIKES.resolve_typo(key)
+        or annotations.is_bare_protection(gateway, key)
     }
 
 

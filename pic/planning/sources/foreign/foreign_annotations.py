@@ -17,6 +17,7 @@ from pic.model.notices import Misplaced
 from pic.planning.sources.annotations import (
     FALSE,
     LOOK_ALIKES,
+    resolve_stray_key,
     sounds_like_protection,
 )
 from pic.planning.sources.foreign import balancers, clouds, nginx, peers, proxies
@@ -46,7 +47,7 @@ CONTROLLERS = (
 # The controllers that `pic plan --from` accepts.
 ORIGINS = (*CONTROLLERS, balancers.LOAD_BALANCERS)
 # Stands for any tool that reads a protecting key under a prefix that pic does not know. That
-# may be no controller at all: a dashboard has keys such as `widget.password`.
+# may be no controller at all, so such a key is never a sure sign.
 UNKNOWN_TOOL = Controller("", "an unknown tool", source="", prefixes=(), classes=(), table="")
 
 MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares"
@@ -102,7 +103,15 @@ _PANGOLIN_ACCESS_TERMS = re.compile(
 )
 # Tools that write blueprints take any prefix, but these names are theirs alone.
 _BLUEPRINT_NAMES = re.compile(r"auth-(sso(-roles|-users|-idp)?|whitelist-users)")
-_GUESSED = "its name suggests that it restricts access"
+GUESSED = "its name suggests that it restricts access"
+# These tools read keys such as `widget.password` or `link.argocd.argoproj.io/login` on an Ingress,
+# and never stand between a visitor and the host.
+_ORDINARY_TOOLS = (
+    *("gethomepage.dev", "hajimari.io", "stakater.com", "backstage.io"),
+    *("argoproj.io", "fluxcd.io", "helm.sh", "cert-manager.io", "external-dns.alpha.kubernetes.io"),
+    *("prometheus.io", "datadoghq.com", "vault.hashicorp.com", "checkov.io"),
+)
+_ORDINARY_SUFFIXES = tuple(f".{domain}" for domain in _ORDINARY_TOOLS)
 
 
 @dataclass(frozen=True, slots=True)
@@ -347,20 +356,24 @@ def _guess_row(key: str) -> _Match | None:
     # Underscores become dashes, so that the patterns find the word boundaries.
     prefix, _, name = key.lower().replace("_", "-").partition("/")
     is_for_pangolin = "pangolin" in prefix or "newt" in prefix.split(".")[0].split("-")
+    # A key that names one of pic's own protections counts as that.
+    if controller is None and (resolve_stray_key(key) or f".{prefix}".endswith(_ORDINARY_SUFFIXES)):
+        return None
     if controller is None and not is_for_pangolin and not _BLUEPRINT_NAMES.fullmatch(name):
         if balancers.suggests_restriction(f"{prefix}/{name}"):
-            return balancers.LOAD_BALANCERS, AnnotationRow(key, Topic.ALLOWED, _GUESSED)
+            return balancers.LOAD_BALANCERS, AnnotationRow(key, Topic.ALLOWED, GUESSED)
         # Titles of policies come here too. "SecurityPolicy apps/auth" is more than a guess.
-        if _PROTECTING_TERMS.search(name) and " " not in key:
-            return UNKNOWN_TOOL, AnnotationRow(key, Topic.LOGIN, _GUESSED)
+        # A key that ends in `password` has the credential of a client, such as a monitor.
+        if _PROTECTING_TERMS.search(name.removesuffix("password")) and " " not in key:
+            return UNKNOWN_TOOL, AnnotationRow(key, Topic.LOGIN, GUESSED)
         return None
     protects = _PROTECTING_TERMS.search(name) or (
         is_for_pangolin
         and (_PANGOLIN_ACCESS_TERMS.search(name) or sounds_like_protection(key.partition("/")[2]))
     )
     if controller is None:
-        return (peers.UNLISTED, AnnotationRow(key, Topic.LOGIN, _GUESSED)) if protects else None
-    topic, purpose = (Topic.LOGIN, _GUESSED) if protects else (Topic.UNKNOWN, "")
+        return (peers.UNLISTED, AnnotationRow(key, Topic.LOGIN, GUESSED)) if protects else None
+    topic, purpose = (Topic.LOGIN, GUESSED) if protects else (Topic.UNKNOWN, "")
     return controller, AnnotationRow(key, topic, purpose, listed=False)
 
 

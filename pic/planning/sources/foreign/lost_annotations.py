@@ -17,6 +17,7 @@ from pic.planning.sources.annotations import (
 )
 from pic.planning.sources.foreign import clouds, peers
 from pic.planning.sources.foreign.foreign_annotations import (
+    GUESSED,
     UNKNOWN_TOOL,
     ForeignAnnotation,
     find_row,
@@ -28,6 +29,17 @@ SCHEME_TOPICS = frozenset({Topic.SCHEME, Topic.PASSTHROUGH})
 _BACKEND_TOPICS = SCHEME_TOPICS | {Topic.REWRITE}
 # A host with only these protections is meant to be public. They turn away some of its requests.
 _OF_PUBLIC_HOSTS = frozenset({Topic.DENIED, Topic.FIREWALL})
+_SURE_TOPICS = frozenset(
+    {
+        Topic.LOGIN,
+        Topic.BASIC,
+        Topic.SECRET,
+        Topic.MEMBERS,
+        Topic.EMAILS,
+        Topic.ALLOWED,
+        Topic.CERTIFICATE,
+    }
+)
 _BY_DEFAULT = "that controller gives each host a login unless {} is {}"
 _INTERNAL = "its load balancer is off the internet unless {} says otherwise"
 
@@ -146,19 +158,15 @@ def select_unreplaced_protections(
     )
 
 
-def list_known_protections(options: IngressOptions) -> list[Misplaced]:
-    """Return a source's lost protections, without the keys of unknown tools, which only warn."""
-    known = []
-    for protection in options.foreign_protection:
-        match = find_row(protection.key)
-        if match is None or match[0] is not UNKNOWN_TOOL:
-            known.append(protection)
-    return known
-
-
 def keeps_strangers_out(options: IngressOptions) -> bool:
     """Say whether one of a source's lost protections may be a login or an allow list."""
-    return any(map(may_keep_strangers_out, list_known_protections(options)))
+    return any(map(may_keep_strangers_out, options.foreign_protection))
+
+
+def surely_keeps_strangers_out(protection: Misplaced) -> bool:
+    """Say whether a protection is a known controller's login or allow list, as `auth-url` is."""
+    match = find_row(protection.key)
+    return match is not None and match[1].topic in _SURE_TOPICS and match[1].purpose != GUESSED
 
 
 def may_keep_strangers_out(protection: Misplaced) -> bool:
@@ -187,11 +195,8 @@ def make_unprotected_warning(
         is_live: Whether the host exists already, so that `hold` keeps only new paths out.
         needs_block: Whether the host must not be public, so that another warning says what it is.
     """
-    known = list_known_protections(options)
-    keys = list(map(str, known or options.foreign_protection))
+    keys = list(map(str, options.foreign_protection))
     lost = f"{format_first_names(keys)} {'has' if len(keys) == 1 else 'have'} no effect here"
-    if not known:
-        lost = f"{format_first_names(keys)} may ask for protection. Pangolin does not apply that"
     # Another controller shares pic's prefix. `sso: "false"` does not override its keys, so the
     # advice is to remove them.
     with_our_prefix = [key for key in keys if key.startswith(PREFIX)]
@@ -210,7 +215,7 @@ def make_unprotected_warning(
     )
     effect = "would be public" if needs_block else "is public"
     if hold:
-        effect = "keeps its present paths and backends" if is_live else "is not exposed"
+        effect = "serves no new path or backend of this source" if is_live else "is not exposed"
     message = (
         f"{lost}, so the host {effect}. Set {_SSO} to true to"
         f" require a login, or {how_to_be_public} if it should be public"

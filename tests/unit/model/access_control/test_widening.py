@@ -172,11 +172,10 @@ def test_rules_that_close_a_public_host_may_have_exceptions():
         (["deny ip 10.0.0.1"], ["deny ip 10.0.0.2"]),
         (["allow ip 10.0.0.1"], ["allow ip 10.0.0.2"]),
         (["allow cidr 10.1.0.0/16"], ["allow cidr 10.0.0.0/8"]),
-        ([], ["allow ip 10.0.0.1", "deny path /*"]),
         (["allow path /a"], ["deny ip 10.0.0.1", "allow path /a", "allow path /b"]),
     ],
 )
-def test_a_list_that_opens_anything_waits_as_a_whole(before, wanted):
+def test_a_list_from_the_dashboard_stays_whole_while_a_wider_one_waits(before, wanted):
     old, new = (replace(LOGIN, rules=rules(*it)) for it in (before, wanted))
 
     assert restrict_policy(old, new) == old

@@ -30,12 +30,13 @@ def list_levels(planned):
         ({"require_login": "true"}, "blocked"),
         ({"require_login": "true", "sso": "true"}, "login"),
         ({"sso_roles": "Ops"}, "login"),
-        ({"rules": "deny path /admin/*"}, "public"),
-        ({"rules": f"pass country NL, {OTHERS_DENIED}"}, "public"),
+        ({"rules": "deny path /admin/*"}, "blocked"),
+        ({"rules": f"pass country NL, {OTHERS_DENIED}"}, "blocked"),
+        ({"rules": "allow path /api/*"}, "public"),
     ],
     ids=str,
 )
-def test_only_a_protection_against_strangers_causes_a_block(annotations, level):
+def test_only_a_protection_that_keeps_someone_out_causes_a_block(annotations, level):
     assert list_levels(plan(edit_public_host(**annotations))) == [level]
 
 

@@ -59,7 +59,6 @@ def test_each_cure_exposes_the_host():
     [
         {f"{NGINX}denylist-source-range": "192.0.2.0/24"},
         {f"{NGINX}enable-modsecurity": "true"},
-        {f"{PREFIX}colour": "blue"},
     ],
 )
 def test_only_hold_refuses_a_host_that_was_public_before(written):
@@ -76,13 +75,13 @@ def test_a_policy_of_the_gateway_counts_but_an_unread_one_does_not():
     assert World().see(gateway(), route(), unread) == EXPOSED
 
 
-def test_a_live_host_stays_as_it_is_with_a_warning():
+def test_a_live_host_is_blocked_once_the_setting_no_longer_excuses_its_login():
     world = World(foreignProtection="warn").deploy(having(LOGIN))
     del world.values["foreignProtection"]
 
-    assert world.see(having(LOGIN)) == EXPOSED
-    assert not world.changes.updated
-    assert [it.reason for it in world.plan.notices] == [Reason.FOREIGN_PROTECTION]
+    assert world.see(having(LOGIN)) == {"app.example.com": "blocked"}
+    reasons = {it.reason for it in world.plan.notices}
+    assert reasons >= {Reason.FOREIGN_PROTECTION, Reason.PROTECTION_MISSING}
 
 
 def test_a_move_to_another_namespace_does_not_publish_a_protected_backend():
@@ -95,11 +94,11 @@ def test_a_move_to_another_namespace_does_not_publish_a_protected_backend():
 
 
 @pytest.mark.parametrize("setting", ["", "hold"])
-def test_a_protecting_word_under_an_unknown_prefix_only_warns(setting):
+def test_a_protecting_word_under_an_unknown_prefix_refuses_a_new_host(setting):
     world = World(foreignProtection=setting)
     guess = {"example.org/auth-url": "https://sso.example.com"}
 
-    assert world.see(having(guess)) == EXPOSED
+    assert world.see(having(guess)) == {}
     assert says(world.notices, "ForeignProtection", "example.org/auth-url")
     assert world.see(having(guess | LOGIN)) == {}
     assert world.see(having(guess | {f"{PREFIX}sso": "false"})) == EXPOSED

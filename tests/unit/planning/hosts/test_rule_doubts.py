@@ -50,7 +50,7 @@ def test_an_origin_that_skips_a_login_gets_the_list_that_was_meant(rules, meant)
 def test_a_denial_that_looks_like_a_prefix_gets_the_rule_to_add(path, meant):
     [doubt] = list_doubts(f"deny path {path}", has_login=False)
 
-    assert says(doubt, f"add deny path {meant}")
+    assert says(doubt, f"adds deny path {meant}")
     assert list_doubts(f"deny path {path}, deny path {meant}") == []
 
 
@@ -58,7 +58,7 @@ def test_a_denial_that_looks_like_a_prefix_gets_the_rule_to_add(path, meant):
 def test_a_pass_that_looks_like_a_folder_gets_the_rule_to_add(path):
     [doubt] = list_doubts(f"pass path {path}, allow path /*")
 
-    assert says(doubt, "require the login", "add pass path /admin/*")
+    assert says(doubt, "require the login", "adds pass path /admin/*")
     assert list_doubts("pass path /admin/*, allow path /*") == []
 
 

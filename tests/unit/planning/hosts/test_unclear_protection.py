@@ -109,8 +109,6 @@ def test_a_live_host_gets_a_bare_login_or_block(written):
         {"subdomain": "other"},
         {"sso": "true", f"{PREFIX}sso": "true"},
         {f"{PREFIX}login": "false"},
-        {f"{PREFIX}colour": "red"},
-        LOGIN | PUBLIC,
     ],
     ids=str,
 )
@@ -121,8 +119,8 @@ def test_a_key_that_loses_no_protection_is_only_a_warning(written):
     assert Reason.UNKNOWN_ANNOTATION in {it.reason for it in planned.notices}
 
 
-def test_labels_and_slips_of_bare_names_do_not_count():
-    source = ingress({"SSO": "true", "sso-role": "Ops", "login": "true"}, OLD, NEW)
+def test_labels_without_the_prefix_do_not_count():
+    source = ingress({}, OLD, NEW)
 
     planned = plan(replace(source, labels={"sso": "true", "visibility": "private"}))
 
@@ -148,8 +146,8 @@ def test_only_the_full_sso_false_releases_and_only_from_an_unknown_key(written):
     ("written", "hosts"),
     [
         ({f"{PREFIX}colour": "red"}, [OLD]),
-        ({f"{PREFIX}colour": "red"} | PUBLIC, [OLD, NEW]),
-        (LOGIN | PUBLIC, [OLD, NEW]),
+        ({f"{PREFIX}colour": "red"} | PUBLIC, [OLD]),
+        (LOGIN | PUBLIC, [OLD]),
         ({f"{PREFIX}resource-id": "7"} | {f"{PREFIX}sso": "true"}, [OLD, NEW]),
         ({"example.com/colour": "red"}, [OLD, NEW]),
     ],
@@ -254,10 +252,6 @@ def test_a_host_with_a_login_is_not_blocked():
 @pytest.mark.parametrize(
     "written",
     [
-        {f"{PREFIX}tls-secret-ref": "door"},
-        {f"{PREFIX}enable-access-log": "true"},
-        {f"{PREFIX}allowed-origins": "*"},
-        {f"{PREFIX}allowed-emails": "ann@example.com", **PUBLIC},
         {"visibility": "external"},
         {"rules": "team-a"},
         {"rules": "passthrough"},
@@ -270,3 +264,20 @@ def test_a_key_that_is_about_something_else_only_warns(written):
 
     assert [resource.policy.level for resource in planned.resources] == ["public", "public"]
     assert Reason.UNKNOWN_ANNOTATION in {notice.reason for notice in planned.notices}
+
+
+@pytest.mark.parametrize(
+    "written",
+    [
+        {f"{PREFIX}tls-secret-ref": "door"},
+        {f"{PREFIX}enable-access-log": "true"},
+        {f"{PREFIX}allowed-origins": "*"},
+        {f"{PREFIX}colour": "red", **PUBLIC},
+        {"login": "true"},
+    ],
+    ids=str,
+)
+def test_an_unsure_sign_refuses_only_the_new_host(written):
+    planned = plan(ingress(written, OLD, NEW))
+
+    assert [(it.host, it.policy.level) for it in planned.resources] == [(OLD, "public")]

@@ -47,10 +47,15 @@ def test_two_slips_in_a_protection_leave_the_hosts_as_they_are(name):
 
 
 @pytest.mark.parametrize(
-    ("name", "value"), [("blok-acess", "false"), ("results", "x"), ("host-hedr", "a.example.com")]
+    ("name", "value", "sso"),
+    [
+        ("blok-acess", "false", "false"),
+        ("results", "x", "true"),
+        ("host-hedr", "a.example", "true"),
+    ],
 )
-def test_an_unknown_name_that_asks_for_no_protection_holds_nothing(name, value):
-    source = replace(ingress(NEW), annotations={f"{PREFIX}{name}": value})
+def test_an_unknown_name_that_leaves_no_protection_out_holds_nothing(name, value, sso):
+    source = replace(ingress(NEW), annotations={f"{PREFIX}{name}": value, f"{PREFIX}sso": sso})
 
     assert places(plan(cluster([source]))) == {NEW: "prod"}
 

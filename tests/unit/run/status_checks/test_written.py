@@ -47,12 +47,7 @@ def delete_the_annotations(host):
 STATES = [keep_for_a_mistake, hold_the_removal, refuse_the_run]
 WAITING_EDITS = {
     "another method": (PASSWORD, {"sso_roles": "Ops"}, "password"),
-    "an invalid list": ({"sso_users": "ann@example.com"}, {"sso_users": ""}, "ann"),
-    "a deny beside an allow": (
-        TEAM,
-        TEAM | {"rules": "deny path /admin/*, allow path /api/*"},
-        "ann/admin/x",
-    ),
+    "an unreadable deny": (TEAM, TEAM | {"rules": "deny pth /admin/*"}, "ann/admin/x"),
 }
 
 

@@ -1,0 +1,109 @@
+"""Finds whom an administrator has taken off a host's lists in Pangolin's dashboard. No I/O.
+
+pic must not let such a visitor in again by itself, so the shorter list counts as the approved one.
+That is so only if it admits nobody else. Any other list is an edit that pic repairs.
+
+A hold deploys the shorter list, and the register then has that. So `HostEntry.cut_lists` keeps what
+was taken off. If the administrator puts it back, it counts as approved again.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Any, NamedTuple
+
+from pic.model.access_control.access import DENY, NO_ACCESS, Access, parse_rule
+from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
+from pic.model.access_control.rule_lists import RuleAdded
+from pic.model.access_control.widening import WayInAdded, Widening, is_admitted
+from pic.model.plan import LiveResource
+from pic.model.register import HostEntry
+from pic.planning.hosts import effective_access
+
+
+class _LiveList(NamedTuple):
+    """A list in Pangolin that admits nobody beyond pic's, with what `cut_lists` keeps for it."""
+
+    part: Part
+    entries: tuple[Any, ...]
+    cut: tuple[Any, ...]
+
+
+def with_live_lists(approved: AccessPolicy, entry: HostEntry, live: LiveResource) -> AccessPolicy:
+    """Return the approved policy of a confirmed write, with the lists as the dashboard cut them."""
+    for part, entries, _ in _find_live_lists(entry, live):
+        if part is Part.EMAILS and not entries:
+            # pic cannot write a whitelist that is on and empty, so it leaves this one alone.
+            approved = approved.with_parts_from(replace(live.policy, managed=frozenset()), [part])
+        else:
+            approved = approved.with_part(part, entries)
+    return approved
+
+
+def find_cut_lists(entry: HostEntry, live: LiveResource) -> Access:
+    """Return the value of `HostEntry.cut_lists` for a host whose last write is confirmed."""
+    found: dict[str, Any] = {
+        part.value: cut or None for part, _, cut in _find_live_lists(entry, live)
+    }
+    cut_lists = replace(entry.cut_lists, **found)
+    return NO_ACCESS if cut_lists == NO_ACCESS else cut_lists
+
+
+def is_return(widening: Widening, cut_lists: Access) -> bool:
+    """Say whether a widening lets someone in again whom an administrator has taken off."""
+    match widening.edit:
+        case WayInAdded(member) if member:
+            return any(
+                is_admitted(cut, [member]) for cut in getattr(cut_lists, widening.part) or ()
+            )
+        case RuleAdded(rule):
+            return parse_rule(rule) in (cut_lists.rules or ())
+        case _:
+            return False
+
+
+def _find_live_lists(entry: HostEntry, live: LiveResource) -> Iterator[_LiveList]:
+    """Yield each list that the dashboard has cut, or has made whole again."""
+    if not live.is_observed or live.offered or live.is_bare or live.policy.shared:
+        return
+    for part in (*MEMBERS, Part.EMAILS):
+        if members := _compare_members(part, entry, live):
+            yield members
+    if rules := _compare_rules(entry, live):
+        yield rules
+
+
+def _compare_members(part: Part, entry: HostEntry, live: LiveResource) -> _LiveList | None:
+    cut_before = getattr(entry.cut_lists, part) or ()
+    whole = tuple(sorted({*(getattr(entry.access, part) or ()), *cut_before}))
+    if not whole or not live.get_knowledge(part).is_read or entry.unproven_roles:
+        return None
+    present = getattr(live.policy, part)
+    # A login that is switched off is no list, and pic switches it on again.
+    if present is None or not (live.policy.sso or part is Part.EMAILS):
+        return None
+    if part is Part.USERS:
+        whole = live.drop_departed_users(whole)
+    cut = tuple(member for member in whole if not is_admitted(member, present))
+    admits_others = not all(is_admitted(member, whole) for member in present)
+    return None if admits_others or not (cut or cut_before) else _LiveList(part, present, cut)
+
+
+def _compare_rules(entry: HostEntry, live: LiveResource) -> _LiveList | None:
+    whole = entry.cut_lists.rules or entry.own_rules
+    if not whole or not live.get_knowledge(Part.RULES).is_read:
+        return None
+    present = live.policy.rules
+    lacks_exception = any(rule.action != DENY and rule not in present for rule in whole)
+    if not (lacks_exception or entry.cut_lists.rules):
+        return None
+    # The login counts as pic has set it, even if the dashboard has switched it off as well.
+    policy = replace(live.policy, sso=live.policy.sso or entry.sso)
+    # A list with further denials and their exceptions is held already (`guard.dashboard_rules`).
+    is_replaced = effective_access.has_stricter_live_rules(entry, live, policy)
+    if is_replaced or effective_access.widens_rules(policy, whole, present):
+        return None
+    is_cut = effective_access.widens_rules(policy, present, whole)
+    if not (is_cut or entry.cut_lists.rules):
+        return None
+    # The order of the rules decides whether a later list admits anyone else, so all of them stay.
+    return _LiveList(Part.RULES, present, whole if is_cut else ())
