@@ -168,10 +168,10 @@ class Exposure(pulumi.ComponentResource):
                 different backends. pic then stops warning about them. Allowed: warn or trusted.
             foreign_protection: What pic does with a public host that relies on another controller's
                 login or allow list, such as nginx's auth-url, which Pangolin does not apply. If
-                this is not set, pic refuses a new host, and adds no such path or backend to a host
-                that is already public. warn exposes both, and ignore does so without a warning.
-                hold is stricter than the default. See
-                migrating.md#protection-that-pangolin-does-not-apply. Allowed: warn, hold or ignore.
+                this is not set, pic refuses a new host, and closes a new path or blocks a host that
+                is already public. warn exposes both, and ignore does so without a warning. hold is
+                stricter than the default. See migrating.md#protection-that-pangolin-does-not-apply.
+                Allowed: warn, hold or ignore.
             operator_limit: The number of PangolinResources beyond which pic warns that the Pangolin
                 operator does not find all of them in Pangolin. 0 means that there is no limit.
             tenants: Whether pic protects the hosts of one namespace from the others. With many, a
@@ -208,9 +208,9 @@ class Exposure(pulumi.ComponentResource):
                 tenants is one, there is no limit by default.
             move_after: How long the name of a removed host stays reserved for its namespace, so
                 that another namespace needs an approval to use the name. The default is 24h, or 0
-                if tenants is one. Whatever the value, pic remembers for 30 days that the host had a
-                login. Allowed: 0, or a duration from 1s to 720h, such as 30s, 5m or 1h30m, or a
-                number of seconds.
+                if tenants is one. Whatever the value, pic remembers that the host had a login.
+                Allowed: 0, or a duration from 1s to 720h, such as 30s, 5m or 1h30m, or a number of
+                seconds.
             max_retargeted: The number of hosts that one run may send to another site, address or
                 port without approval. If 30 percent of the stack's hosts are more, that limit
                 applies.

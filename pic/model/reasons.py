@@ -185,8 +185,9 @@ class Reason(StrEnum):
     BACKEND_NOT_FOUND = _declare_warning(
         "BackendNotFound",
         "The Service of a path does not exist.",
-        "Create the Service, or correct its name. If a new host has other paths that work, pic"
-        " exposes it with those.",
+        "Create the Service, or correct its name. Until then pic closes a new path, and a live one"
+        " keeps its old backend. If the path is dead on purpose, replace it with the rule"
+        " `deny path /PATH/*`.",
         ReasonOutcome.HELD,
     )
     BEING_DELETED = _declare_normal(
@@ -282,9 +283,10 @@ class Reason(StrEnum):
         "An annotation of another controller, a policy or client certificate of a Gateway, or the"
         " load balancer of a Service restricts access to the host or port. Pangolin does not apply"
         " that restriction, so the host or port would be public. By default, pic refuses a new host"
-        " or port that would lose a login or an allow list. One that is already exposed stays"
-        " public, but gets no new path or backend from that source. With pic:foreignProtection set"
-        " to warn, pic exposes those too.",
+        " or port that would lose a login or an allow list. On a public host that is already"
+        " exposed, a source without a live path gets its paths closed. If the source has a live"
+        " path, a login or an allow list blocks the host, and any other protection fails pic"
+        " status. With pic:foreignProtection set to warn, pic exposes them all.",
         'Set the annotation pangolin.ingress.k8s.io/sso to "true", or to "false" if the host should'
         " be public. Access rules also count as protection if they end by denying everyone. A"
         " SecurityPolicy applies if you use `target: gateway`. For a port, set that annotation to"
@@ -709,7 +711,7 @@ class Reason(StrEnum):
     REF_NOT_PERMITTED = _declare_warning(
         "RefNotPermitted",
         "A rule of the HTTPRoute uses a Service of another namespace, and no ReferenceGrant"
-        " allows it.",
+        " allows it. pic closes the path of that rule.",
         "Create a ReferenceGrant in the namespace of the Service, or remove the rule.",
         ReasonOutcome.HELD,
     )
@@ -797,13 +799,15 @@ class Reason(StrEnum):
         " path, and not two. A rule has no effect below another that covers it, and Pangolin's"
         " versions disagree on a path with `%20` or `..`. A path with `#` matches no fragment, and"
         " `deny cidr 0.0.0.0/0` alone lets IPv6 through. Below `>-`, a comment swallows the later"
-        " rules, roles, users, addresses or DNS names. pic reads the list as it is written.",
+        " rules, roles, users, addresses or DNS names. Where a `deny` or `pass` plainly means more,"
+        " pic adds the missing rule, and the message names it.",
         "Write what the message shows, unless you mean the list as it is.",
     )
     RULES_ONLY_ALLOW = _declare_warning(
         "RulesOnlyAllow",
         "The host has no login, and all of its rules are `allow` rules. Pangolin also lets in a"
-        " visitor whom no rule matches, so these rules keep nobody out.",
+        " visitor whom no rule matches, so these rules keep nobody out. If they allow an address,"
+        " pic refuses a new host. It blocks an existing one if they allow nothing else.",
         "To refuse all other visitors, end the list with `deny cidr 0.0.0.0/0` and"
         " `deny cidr ::/0`. If the host should be public, remove the rules.",
     )
@@ -948,9 +952,9 @@ class Reason(StrEnum):
         "UnknownAnnotation",
         "An annotation has pic's prefix, or looks like one of pic's annotations, but pic does not"
         " know it. The notice also appears if one of pic's annotations lacks its prefix, or is"
-        " written as a label. If the name suggests a protection, such as `sso-roles` without its"
-        " prefix, pic exposes no new host of the Ingress as public. A host that is already public"
-        " is blocked, or gets a login. A host with a login keeps it.",
+        " written as a label. pic exposes no new host of the Ingress as public. If the name"
+        " suggests a protection, such as `sso-roles` without its prefix, a host that is already"
+        " public is blocked, or gets a login. A host with a login keeps it.",
         "Correct the name of the annotation. The message suggests the right one.",
     )
     UNKNOWN_FILTER = _declare_warning(

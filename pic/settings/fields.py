@@ -272,7 +272,7 @@ class Settings:
         Values(allow_empty(make_enum_reader(ForeignProtection), None), "warn, hold or ignore"),
         "What pic does with a public host that relies on another controller's login or allow list,"
         " such as nginx's auth-url, which Pangolin does not apply. If this is not set, pic refuses"
-        " a new host, and adds no such path or backend to a host that is already public. warn"
+        " a new host, and closes a new path or blocks a host that is already public. warn"
         " exposes both, and ignore does so without a warning. hold is stricter than the default."
         " See migrating.md#protection-that-pangolin-does-not-apply.",
     )
@@ -377,7 +377,7 @@ class Settings:
             "How long the name of a removed host stays reserved for its namespace,"
             " so that another namespace needs an approval to use the name."
             f" The default is 24h, or 0 if {wording.name_setting('tenants')} is one."
-            " Whatever the value, pic remembers for 30 days that the host had a login."
+            " Whatever the value, pic remembers that the host had a login."
         ),
     )
     max_retargeted: int = setting(
