@@ -51,4 +51,4 @@ expect:
       held: false
   notices:
   - object: apps/web
-    reason: ForeignProtection
+    reason: ProtectionMissing

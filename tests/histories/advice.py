@@ -59,5 +59,5 @@ def _list_meant_rules(door):
         if door.has_login and action == "ACCEPT" and match in ("COUNTRY", "REGION", "ASN"):
             yield f"pass {match.lower()} {value}"
     denied = {value.lstrip("/") for *kind, value in door.rules if kind == ["DROP", "PATH"]}
-    if denied.intersection(_MISREAD_PATHS) and "admin/*" not in denied:
+    if denied.intersection(_MISREAD_PATHS):
         yield "deny path /admin/*"

@@ -37,6 +37,7 @@ RESERVED = (
 )
 _KEEPING_OUT = ("list", "login", "check")
 _LISTS = {"sso-roles": "roles", "sso-users": "users"}
+_SEEMING_FOLDERS = (("DROP", "PATH", "/admin*"), ("DROP", "PATH", "/admin/.*"))
 _ACTIONS = {"allow": "ACCEPT", "deny": "DROP", "pass": "PASS"}
 
 
@@ -70,8 +71,21 @@ def _only_denies(annotations):
 def _has_unclear_key(annotations):
     if strange_keys.has_any(annotations, strange_keys.UNPREFIXED):
         return True
-    is_guessed = not annotations.keys().isdisjoint(strange_keys.GUESSED)
-    return is_guessed and annotations.get("sso") != "false"
+    return not annotations.keys().isdisjoint(strange_keys.GUESSED)
+
+
+def _only_allows_addresses(rules):
+    return bool(rules) and all(rule[:2] in (("ACCEPT", "IP"), ("ACCEPT", "CIDR")) for rule in rules)
+
+
+def _read_rules(value):
+    """Return the rules of an annotation, with the one for a folder that a denial plainly means."""
+    rules = []
+    for written in map(rule, value.splitlines()):
+        rules.append(written)
+        if written in _SEEMING_FOLDERS:
+            rules.append(("DROP", "PATH", "/admin/*"))
+    return tuple(dict.fromkeys(rules))
 
 
 def is_strict(settings):
@@ -120,7 +134,10 @@ class Ask(NamedTuple):
         has_list: Whether that proxy has an address list in front of it.
         loses_filter: Whether it has a login or an address list of a proxy that it bypasses.
         requires_login: Whether it has `require-login`.
-        is_unclear: Whether it has an unknown or unprefixed key that sounds like a protection.
+        is_unclear: Whether it has an unknown or unprefixed key that sounds like a protection, or
+            rules that only allow addresses.
+        has_foreign_key: Whether it has the annotation of another controller's login or list.
+        has_unknown_key: Whether it has any other unknown key under pic's prefix.
         lacks_only_names: Whether its only flaw is a name that is unknown, former or shared.
         outdated: The members of its door who only stay if they are deployed, since it has no
             present name of theirs.
@@ -139,6 +156,8 @@ class Ask(NamedTuple):
     loses_filter: bool = False
     requires_login: bool = False
     is_unclear: bool = False
+    has_foreign_key: bool = False
+    has_unknown_key: bool = False
     lacks_only_names: bool = False
     outdated: frozenset = frozenset()
 
@@ -440,7 +459,8 @@ class Tenants:
         is_flawed = is_flawed or (is_public and self._relies_on_filter(ingress, settings))
         requires_login = annotations.get("require-login", "false") != "false"
         says_no_sso = annotations.get("sso") == "false"
-        is_unclear = is_public and _has_unclear_key(annotations)
+        is_allow_list = _only_allows_addresses(parts.get("rules")) and not Door(**parts).has_login
+        is_unclear = is_public and (_has_unclear_key(annotations) or is_allow_list)
         is_unsupported = "pangolin" in settings["targets"] and parts.keys() - {"sso", "blocked"}
         lacks_secret = parts.keys() & LOCKS.keys() and not self.has_secret(namespace, settings)
         is_unmet = bool(is_unsupported or lacks_secret)
@@ -461,6 +481,8 @@ class Tenants:
             loses_filter=self._loses_filter(ingress),
             requires_login=requires_login,
             is_unclear=is_unclear,
+            has_foreign_key=strange_keys.has_any(annotations, strange_keys.FOREIGN),
+            has_unknown_key=not annotations.keys().isdisjoint(strange_keys.UNKNOWN),
             lacks_only_names=lacks_names and not is_flawed,
             outdated=self._find_others(annotations, self.directory.find_present),
         )
@@ -482,7 +504,7 @@ class Tenants:
             elif key == "whitelist-emails":
                 yield "whitelist", frozenset(_names(value))
             elif key == "rules":
-                yield "rules", () if value == UNREADABLE else tuple(map(rule, value.splitlines()))
+                yield "rules", () if value == UNREADABLE else _read_rules(value)
             elif key in SECRET_REFS:
                 yield SECRET_REFS[key], f"{namespace}-{self.get_secret_version(namespace)}"
 

@@ -4,12 +4,14 @@
    approval. Nor does the end of the block when the dashboard provides a required login.
 2. `pic status` fails while the block lasts.
 3. A host that was deployed with `require-login` opens without a login only with an approval.
-4. A new host is not refused for a key that does not sound like a protection.
+4. A new host is not refused for another tool's key that protects nothing.
 5. With the Integration API, a public host gets this block for an invalid protection, and no SSO.
+6. It also gets this block for another controller's login or list. Any other unknown key or filter
+   blocks nothing, and fails `pic status`.
 """
 
 from tests.histories import serving, strange_keys
-from tests.histories.asks import UNREADABLE, is_strict
+from tests.histories.asks import UNREADABLE
 from tests.histories.doors import OPEN, STRANGERS
 from tests.histories.holds import limit
 from tests.histories.statements import METHODS, read_statement
@@ -23,7 +25,7 @@ class Blocks:
         self._tenants, self._referee = tenants, referee
         # By host: its resource while it was last public, unless a block may have another cause.
         self._public = {}
-        # By host: its stack, its asks and its sight when a run left it blocked.
+        # By host: its stack, its asks and its sight when a run left it blocked, or with a sign.
         self._blocked = {}
         # The hosts whose `require-login` pic must remember, and those for which it may.
         self._required, self._possibly_required = set(), set()
@@ -116,22 +118,26 @@ class Blocks:
         (ask,), annotations = case.asks, self._tenants.ingresses[ingresses[0]]
         harmless = strange_keys.HARMLESS | {"sso": "false"}
         if ask.says_no_sso:
-            harmless |= strange_keys.GUESSED | strange_keys.LOOK_ALIKE
-        if ask.says_no_sso or not is_strict(case.settings):
-            harmless |= strange_keys.UNKNOWN
+            harmless |= strange_keys.LOOK_ALIKE
         is_harmless = annotations.keys() - {"sso"} and annotations.items() <= harmless.items()
         if is_harmless and not (ask.is_flawed or ask.is_proxied):
             yield "a new host is refused for a harmless key", f"{annotations}"
 
     def _check_block(self, case, sight):
         (ask,), door = case.asks, case.live(sight).door
+        is_warned = case.settings.get("foreignProtection") == "warn"
+        has_sure_sign = ask.has_foreign_key and ask.exposes_filtered and not is_warned
+        if has_sure_sign and door == OPEN and not ask.is_flawed:
+            yield "a host with another controller's login stays public", f"{ask} at {sight}"
         if not door.blocked:
             self._referee.met["the block for a protection ends"] += not self._before[
                 case.host
             ].visits
             return
         self._referee.met["a public host is blocked for a protection"] += 1
-        if ask.is_flawed and ask.wants_protection:
+        gateway = self._tenants.gateways.get(ask.gateway)
+        has_no_path = gateway and not gateway.admits and not ask.is_proxied
+        if has_sure_sign or has_no_path or (ask.is_flawed and ask.wants_protection):
             self._blocked[case.host] = case.stack, case.asks, sight
             return
         # pic cannot tell whom an invalid list would have kept out.
@@ -146,6 +152,8 @@ class Blocks:
     def _remember(self, case, sight):
         host, live = case.host, case.live(sight)
         asks = case.own(live)
+        if live.door == OPEN and any(ask.has_unknown_key for ask in asks):
+            self._blocked[host] = case.stack, case.asks, sight
         if any(ask.requires_login and not ask.is_public for ask in asks):
             # An invalid value ends with its correction.
             written = [self._tenants.ingresses[name] for name in self._tenants.asking(host)]
@@ -164,5 +172,5 @@ class Blocks:
         for host, blocked in self._blocked.items():
             case, sight = self._referee.cases[host], self._referee.sights[host]
             if blocked == (case.stack, case.asks, sight):
-                found = "a host is blocked for a protection", f"{sight}"
+                found = "a protection is not applied", f"{sight}"
                 self._referee.report(4, host, [found], "status ends with 0, but ")

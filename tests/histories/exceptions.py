@@ -13,8 +13,8 @@ class Excuse(Enum):
 
     SSO_FOR_WHITELIST = (1, 12), "The login of administrators may replace a whitelist at once."
     MADE_PRIVATE = (1,), "A host that anyone can open may become private, which ends its rules."
-    REPAIRED = (1, 12), "pic may undo an edit in the dashboard of a part that it sets."
-    EXPIRED = (1, 9), "A host is forgotten 30 days after it went, or earlier in pic:ephemeral."
+    REPAIRED = (1, 12), "pic may undo an edit in the dashboard, unless that only shortens a list."
+    EXPIRED = (1, 9), "A removed host of a namespace in pic:ephemeral may be forgotten."
     NEVER_READ = (
         (1, 4, 10),
         "pic cannot remember or report protection from the dashboard that it has not read: no list"
@@ -44,9 +44,9 @@ class Excuse(Enum):
     ORPHAN = (2, 5), "A plain pulumi up leaves a host that its state does not have, and says so."
     MAY_WAIT = (
         (2, 12),
-        "Only these edits may wait: an annotation that is itself invalid, a held change of the"
-        " login method, a held list of rules, a visibility that the host cannot have, a take-over"
-        " that has not happened, and what pic cannot see.",
+        "Only these edits may wait: an unreadable deny, an unusable Secret, a held change of the"
+        " login method, a held list that replaces one from the dashboard, a take-over that has not"
+        " happened, and what pic cannot see.",
     )
     SHARED_POLICY = (
         (2, 5, 12),

@@ -55,7 +55,7 @@ def find_doubt(before, after, old, new):
     """Name what leaves in doubt whether the change of a door is meant; empty if nothing does."""
     if _skips_login_by_origin(before, after):
         return "an allow rule for an origin"
-    if _list_shadowed(after.rules) & set(before.rules) - _list_shadowed(before.rules):
+    if list_shadowed(after.rules) & set(before.rules) - list_shadowed(before.rules):
         return "a rule that loses its effect"
     return _find_doubt_of_lost_login(old, new) if loses_login(before, after) else ""
 
@@ -91,7 +91,7 @@ def _skips_login_by_origin(before, after):
     )
 
 
-def _list_shadowed(rules):
+def list_shadowed(rules):
     """Return each `deny` and `pass` for which the first rule that covers it is an `allow`."""
     shadowed = set()
     for rule in rules:

@@ -6,13 +6,14 @@ hosts are not judged:
 1. A password may have been written since pic deployed it, even with the same value. Pangolin never
    shows the value.
 2. The resource has lost pic's identifier, so that pic cannot tell who has set its members.
-3. Something else asks for protection: `pic:defaultLogin`, a held change, the host's proxy, or a
-   route that waits for the host's move.
+3. Something else asks for protection: `pic:defaultLogin`, a held change, the host's proxy, a
+   filter, key or `deny` that has no effect, or a route that waits for the host's move.
 4. A former or shared name fits a member whom pic need not have deployed under that name.
 """
 
 from tests.histories import serving, steps
 from tests.histories.doors import LOCKS, OPEN
+from tests.histories.explicit import list_shadowed
 from tests.histories.steps import WORDS, full_name
 
 INVARIANT = 4
@@ -80,7 +81,8 @@ class FalseAlarms:
             live = case.live(sight)
             if live is None or sight.lives[1:] or case.record.lost or case.record.is_moving:
                 continue
-            if self._has_other_demand(case, live, held.get(full_name(host))):
+            verdicts = held.get(full_name(host))
+            if self._has_other_demand(case, live, verdicts) or self._has_unapplied_sign(case, live):
                 continue
             statements = self._revocations.read_binding(case, live).values()
             written = [each for each in statements if each.parts or each.doubted] or statements
@@ -92,6 +94,12 @@ class FalseAlarms:
 
     def _has_filter(self, host):
         return any(route.filter for route in serving.anywhere(self._tenants, host))
+
+    def _has_unapplied_sign(self, case, live):
+        has_key = any(ask.has_unknown_key or ask.loses_filter for ask in case.own(live))
+        has_filter = any(map(self._tenants.filter_of, self._tenants.asking(case.host)))
+        has_idle_denial = any(rule[0] == "DROP" for rule in list_shadowed(live.door.rules))
+        return has_idle_denial or ((has_key or has_filter) and not live.door.has_login)
 
     def _has_other_demand(self, case, live, verdicts):
         asks = case.own(live)

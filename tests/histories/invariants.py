@@ -14,15 +14,16 @@
    first has not announced. `repetitions` checks the runs after any undisturbed one.
 6. pic deletes nothing that a user has made by hand, unless `pic:takeOver` names it, and leaves a
    register alone that it cannot read.
-7. What needs an approval waits until it has one, and a digest works once. A list of rules is never
-   written in part. `holds`, `approvals`, `crowds` and `rule_lists` check this.
+7. What needs an approval waits until it has one, and a digest works once. A held list of rules
+   admits only whom both lists admit. `holds`, `approvals`, `crowds` and `rule_lists` check this.
 8. A run leaves a target that it has not read as it is, with its entries in the register and its
    digests. What neither register nor state knows stays until a source adopts it, or someone
    approves its removal. `outages` and `strays` check this.
 9. Without an approval, strangers reach nothing new when a host is taken over or renamed, a
    take-over drops no path, and no filter of a proxy vanishes unseen. Nothing of that is held
-   without a cause. Nor does a second name or a new path lead around a login. `take_overs`,
-   `renames`, `second_names`, `unapplied`, `logins` and `missed` check this.
+   without a cause. Nor does a second name or a new path lead around a login, or a path reach the
+   backend of another. `take_overs`, `renames`, `second_names`, `unapplied`, `logins`, `missed` and
+   `answers` check this.
 10. Nothing that was made by hand disappears with a resource of pic, unless that was approved or the
     manual lists the way. `hand_made` checks this.
 11. If a visitor gets in against the annotations, `pic status` fails, and names the host. Nothing

@@ -46,6 +46,7 @@ class Record:
         gateway: The namespace of the Gateway that it was published through.
         was_served: Whether it has ever had a backend.
         is_leaving: Whether a run has begun to remove it, so that pic may count from then.
+        is_confirmed: Whether its last run was complete, so that pic knows what it has written.
         lost: `register` or `both`, if the stack has lost that and not deployed the host since.
         is_displaced: Whether its resource had another name when the last deployment began.
         sources: Those that pic may have noted for it, as in `Tenants.source`.
@@ -66,6 +67,7 @@ class Record:
     gateway: str = ""
     was_served: bool = False
     is_leaving: bool = False
+    is_confirmed: bool = False
     lost: str = ""
     is_displaced: bool = False
     sources: set = field(default_factory=set)
@@ -133,11 +135,24 @@ class Record:
                 continue
             # pic keeps a login that it finds, so it may put that back too.
             is_own = part in self.named or (part, value) in (("sso", False), ("enabled", True))
+            is_own = is_own and not self._is_cut(part, before, after)
             if self.excuse(Excuse.REPAIRED, applies=is_of_pic and is_own):
                 self.approved[part].add(value)
             else:
                 self.unread.setdefault(part, set()).update(self.approved[part])
                 self.approved[part] = {value}
+
+    def _is_cut(self, part, before, after):
+        """Say whether an edit only takes entries off a list that pic is known to have written."""
+        old, new = getattr(before, part), getattr(after, part)
+        if not self.is_confirmed or self.lost or self.approved[part] != {old}:
+            return False
+        if part not in self.written or before.but(**{part: new}) != after:
+            return False
+        if part == "rules":
+            exceptions = {rule for rule in old if rule[0] == "ACCEPT"}
+            return set(old) - exceptions <= set(new) < set(old)
+        return part in ("roles", "users", "whitelist") and None not in (old, new) and new < old
 
     def read(self, parts):
         """Note that pic has had to read some parts."""

@@ -4,7 +4,6 @@ Between these two bounds the manual leaves pic a choice.
 """
 
 from tests.histories.doors import LOCKS, NOBODY, OPEN, VISITORS
-from tests.histories.rule_lists import is_plainly_stricter
 from tests.histories.statements import METHODS
 
 # Each list of members, with its login method.
@@ -41,7 +40,7 @@ def find_revoked(door, statements, *, removable, by_hand):
             yield lock, speaker.values[lock]
     if "rules" not in by_hand and ("rules" in removable or not door.rules):
         rules = _join_rules(statements)
-        if rules is not None and is_plainly_stricter(door.rules, rules):
+        if rules is not None:
             yield "rules", rules
 
 
@@ -65,6 +64,9 @@ def _find_listed(door, part, speakers):
     for speaker in speakers:
         if part in speaker.values and part not in speaker.invalid:
             members &= _expand(speaker.values[part])
+    # An empty list takes nobody off the list of another source.
+    if not speakers[1:] and part in speakers[0].salvaged:
+        members &= _expand(speakers[0].salvaged[part])
     return members
 
 
@@ -116,8 +118,9 @@ def find_lasting_login(before, after, statements, *, fixed):
             door = door.but(**dict.fromkeys({"roles", "users"} - fixed, NOBODY))
     for speaker in speakers:
         for part in list_parts(door) & {*METHODS, *LISTS}:
-            if part in LISTS and part in speaker.values:
-                members = _expand(getattr(door, part)) & _expand(speaker.values[part])
+            listed = {**speaker.salvaged, **speaker.values}
+            if part in LISTS and part in listed:
+                members = _expand(getattr(door, part)) & _expand(listed[part])
                 door = door.but(**{part: members - speaker.unsure})
             elif part not in speaker.parts | fixed and (shared or LISTS.get(part) in speaker.parts):
                 door = door.but(**{part: getattr(OPEN, part)})

@@ -147,8 +147,6 @@ class Referee:
             is_gone = self.is_gone(host) or record.is_leaving
             if is_gone and hours >= 24:
                 record.may_move = bool(record.owner)
-            if is_gone and hours >= 30 * 24:
-                record.may_forget(Excuse.EXPIRED)
 
     def lost(self, stack, what, hosts=HOSTS):
         """Note that a stack has lost its `register`, or `both` that and its state."""
@@ -507,6 +505,8 @@ def _check_held_output(result):
 def _note_unfinished(case, *, is_done):
     """Note a removal or a move that a run may have begun."""
     record = case.record
+    if record.stack in (case.stack, ""):
+        record.is_confirmed = is_done
     if any(it.gateway != record.gateway for it in case.asks):
         record.gateway = ""
     # The register may have a first login that was never written. A later run then deploys it,

@@ -2,7 +2,7 @@
 
 That includes kept hosts, every hold, and a run that is refused for removing everything.
 
-1. What a valid or deleted annotation takes away is gone.
+1. What a valid or deleted annotation takes away is gone. An invalid list counts item by item.
 2. Whoever got in before still does, unless an annotation takes that away.
 3. A host with a login gets no new backend while its sources share no login method.
 """
@@ -10,7 +10,7 @@ That includes kept hosts, every hold, and a run that is refused for removing eve
 from collections import defaultdict
 from dataclasses import dataclass, field
 
-from tests.histories import narrowing, serving
+from tests.histories import dashboard, narrowing, serving
 from tests.histories.doors import HAND, LOCKS, OPEN, STRANGERS, admitted, in_words
 from tests.histories.exceptions import Excuse
 from tests.histories.narrowing import LISTS, list_methods, list_parts
@@ -218,13 +218,22 @@ class Revocations:
         if not old.door.has_login or admitted(old.door) & STRANGERS or old.headers:
             return True
         # Once the loss of the login is approved, the block stands in for what these ask for.
-        if any(ask.requires_login or ask.is_unclear for ask in case.wishes):
+        if any(ask.requires_login or ask.is_unclear or ask.has_foreign_key for ask in case.wishes):
+            return True
+        if self._cannot_be_written(case, statements):
             return True
         if case.record.forgotten or any(self._tenants.namespaces.values()):
             return True
-        if case.own(old) != case.asks:
-            return True
-        return any(statement.values.keys() & {"blocked", "rules"} for statement in statements)
+        has_closing = any(each.values.keys() & {"blocked", "rules"} for each in statements)
+        return has_closing or case.own(old) != case.asks
+
+    def _cannot_be_written(self, case, statements):
+        """Say whether only a block can do what the sources ask: privacy, no address or no path."""
+        gateways = (self._tenants.gateways.get(ask.gateway) for ask in case.asks)
+        has_no_path = any(gateway and not gateway.admits for gateway in gateways)
+        return has_no_path or any(
+            "private" in each.values or "whitelist" in each.salvaged for each in statements
+        )
 
     def _check_backends(self, case, old, live):
         logins = [each.methods for each in self._read_present(case, live).values() if each.methods]
@@ -232,7 +241,8 @@ class Revocations:
         has_lock = any(methods <= LOCKS.keys() for methods in logins)
         if has_lock and old.door.has_login and old.targets and not METHODS.intersection(*logins):
             self._referee.met["the sources of a host share no login"] += 1
-            if {target[1:] for target in live.targets} - {target[1:] for target in old.targets}:
+            added = {target[1:] for target in live.targets} - {target[1:] for target in old.targets}
+            if dashboard.backends(added):
                 yield "sources that share no login add a backend", f"{sorted(live.targets)}"
 
     def _doubt(self, case):
@@ -282,7 +292,7 @@ def _check_closed(sight, door, statements):
 def _check_rules(before, after, statements):
     """Yield the visitors whom the rules stop, although neither the old nor the new list does."""
     lists = {
-        before.rules if "rules" in statement.invalid else statement.values.get("rules", ())
+        statement.salvaged.get("rules", statement.values.get("rules", ()))
         for statement in statements
     }
     # Several lists may together keep everyone out.

@@ -1,8 +1,9 @@
-"""Checks the seventh invariant for lists of rules: pic writes a list whole, or not at all.
+"""Checks the seventh invariant for lists of rules.
 
 After a complete run, a host has a list that its source has asked for, or one that it has had. Only
-the denials from the dashboard may stand among those rules. If the dashboard has only made pic's
-list stricter, a hold keeps the `allow` and `pass` rules that go with its denials.
+the denials from the dashboard may stand among those rules. A list may also be made of the rules of
+those lists once the host has had to wait, and an `allow` may then have become a `pass`. If the
+dashboard has only made pic's list stricter, a hold keeps the exceptions that go with its denials.
 
 A list that plainly keeps more visitors out does not wait, and one that keeps nobody out gets a
 warning. `revocations` checks the lists of hosts that are kept or held.
@@ -12,6 +13,7 @@ from collections import defaultdict
 from itertools import takewhile
 
 from tests.histories.doors import admitted
+from tests.histories.statements import list_valid_items
 from tests.histories.steps import WORDS, full_name
 
 
@@ -30,6 +32,10 @@ class RuleLists:
         self._before = self._referee.sights
         for ingress, annotations in self._tenants.deselected.items():
             parts = dict(self._tenants.read_parts(ingress.partition("/")[0], annotations))
+            self._lists[self._tenants.named(ingress)].add(_normal(parts.get("rules", ())))
+        for ingress, annotations in self._tenants.all_ingresses.items():
+            items = dict(list_valid_items(annotations))
+            parts = dict(self._tenants.read_parts(ingress.partition("/")[0], items))
             self._lists[self._tenants.named(ingress)].add(_normal(parts.get("rules", ())))
         for host in WORDS:
             case, sight = self._referee.cases[host], self._referee.sights[host]
@@ -52,10 +58,12 @@ class RuleLists:
             # A renamed host has the lists of its old name.
             lists = (it for of_host in self._lists.values() for it in of_host)
             allowed = {self._without_denials(host, it) for it in lists}
-            if self._without_denials(host, _normal(live.door.rules)) not in allowed:
+            held = result.held.get(full_name(host), set())
+            rules = self._without_denials(host, _normal(live.door.rules))
+            waits = held or case.may_be_kept(live) or not case.asks or case.record.edited
+            if rules not in allowed and not (waits and _is_made_of(rules, allowed)):
                 found = "a host has a list of rules that nobody has asked for", f"{sight}"
                 self._referee.report(7, host, [found])
-            held = result.held.get(full_name(host), set())
             self._referee.report(7, host, self._check_dashboard_list(case, live, held))
             if not _has_only_rules(case, live):
                 continue
@@ -114,13 +122,11 @@ def _has_only_rules(case, live):
     return asks[0].named == {"rules"} and not asks[0].is_flawed
 
 
-def is_plainly_stricter(old, new):
-    """Say whether a new list only adds denials and drops `allow` rules, or widens its denials."""
-    old, new = _normal(old), _normal(new)
-    if all(action == "DROP" for action, _, _ in new) and _covers_denials(old, new):
-        return True
-    staying = [rule for rule in old if rule in new or rule[0] != "ACCEPT"]
-    return staying == [rule for rule in new if rule in old or rule[0] != "DROP"]
+def _is_made_of(rules, lists):
+    known = set().union(*lists)
+    return all(
+        rule in known or (rule[0] == "PASS" and ("ACCEPT", *rule[1:]) in known) for rule in rules
+    )
 
 
 def _covers_denials(old, new):

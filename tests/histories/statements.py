@@ -1,9 +1,11 @@
 """Reads each access annotation of one Ingress, route or Gateway alone, whatever else is wrong."""
 
+from collections.abc import Mapping
+from types import MappingProxyType
 from typing import NamedTuple
 
 from tests.histories import strange_keys
-from tests.histories.asks import MISSPELT_KEYS, SECRET_REFS, is_invalid
+from tests.histories.asks import MISSPELT_KEYS, SECRET_REFS, UNKNOWN_COUNTRY, UNREADABLE, is_invalid
 from tests.histories.doors import LOCKS
 
 METHODS = frozenset({"sso", "whitelist", *LOCKS})
@@ -26,12 +28,14 @@ class Statement(NamedTuple):
         invalid: Those whose annotation is invalid or misspelt, or whose Secret is unusable.
         doubted: Those for which pic may or may not take an unknown or misplaced key.
         unsure: The members that it lists only by a former, shared or mistyped name.
+        salvaged: The valid items of each `invalid` list.
     """
 
     values: dict
     invalid: frozenset
     doubted: frozenset
     unsure: frozenset
+    salvaged: Mapping = MappingProxyType({})
 
     @property
     def parts(self):
@@ -66,7 +70,24 @@ def read_statement(tenants, namespace, annotations, settings):
     if valid.get("visibility") == "private":
         values["private"] = True
     doubted = frozenset(_find_doubted(annotations, tenants.namespaces[namespace]))
-    return Statement(values, frozenset(invalid), doubted, tenants.find_unsure(valid))
+    items = dict(list_valid_items(annotations))
+    salvaged = dict(tenants.read_parts(namespace, items))
+    unsure = tenants.find_unsure(valid | items)
+    return Statement(values, frozenset(invalid), doubted, unsure, salvaged)
+
+
+def list_valid_items(annotations):
+    """Yield each invalid or misspelt list under its right key, without its invalid items."""
+    for written, value in annotations.items():
+        key = MISSPELT_KEYS.get(written, written)
+        if (written, value) == ("/rules", strange_keys.UNPREFIXED["/rules"]):
+            key, value = "rules", value.replace(", ", "\n")  # noqa: PLW2901 - as a valid list
+        is_list = key in ("sso-roles", "sso-users", "whitelist-emails", "rules")
+        if is_list and (is_invalid(value) if key == written else key not in annotations):
+            lines = (
+                line for line in value.splitlines() if line not in (UNKNOWN_COUNTRY, UNREADABLE)
+            )
+            yield key, "\n".join(lines)
 
 
 def _find_doubted(annotations, on_namespace):

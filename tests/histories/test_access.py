@@ -115,14 +115,13 @@ def test_a_host_that_had_protection_from_the_dashboard_does_not_return_public(
 
 
 @pytest.mark.parametrize("asked", [SSO, PRIVATE, LOCK, DENY])
-@pytest.mark.parametrize(("days", "code"), [(29, 8), (31, 0)])
-def test_the_protection_of_a_host_that_is_gone_is_remembered_for_30_days(stack, asked, days, code):
+def test_the_protection_of_a_host_that_is_gone_is_remembered_for_years(stack, asked):
     stack.up(Apply("red/a", asked), Apply("red/b"))
     stack.up(Delete("red/a"))
 
-    stack.up(Pause(days * 24), Apply("red/a"), code=code)
+    stack.up(Pause(1000 * 24), Apply("red/a"), code=8)
 
-    assert (stack.reach(path="/admin") == "open") == (code == 0)
+    assert stack.reach(path="/admin") != "open"
 
 
 @pytest.mark.parametrize(("part", "value"), [("roles", ("Devs",)), ("link", True)])

@@ -78,7 +78,7 @@ NAMES = {
         {"ann"},
     ),
     "an invited name counts": ([list_users(BOB, "ann.idp"), Up(), Namesake()], {"bob", "namesake"}),
-    "an account is made again": ([list_users(ANN), Up(), Leave(), Namesake()], {"namesake"}),
+    "an account is made again": ([list_users(ANN), Up(), Leave(), Namesake()], set()),
     "an heir waits": ([list_users(ANN, BOB), Up(), Leave(), Up(), Namesake()], {"bob"}),
 }
 

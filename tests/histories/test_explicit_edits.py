@@ -339,7 +339,9 @@ def test_a_wish_ends_with_the_digest_or_with_its_annotation(lab, way, end):
     else:
         run = deploy(lab, NO_SSO, way)
 
-    assert (run.code, lab.up().code, admits_stranger(lab)) == (0, 0, True)
+    # The approval ends the login, but the unknown key still keeps strangers out.
+    assert (run.code, lab.up().code, admits_stranger(lab)) == (0, 0, end == "correction")
+    assert (deploy(lab, NO_SSO, way).code, admits_stranger(lab)) == (0, True)
 
 
 @pytest.mark.parametrize("place", ["Ingress", "Gateway", "Service", "SecurityPolicy"])

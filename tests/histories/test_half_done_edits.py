@@ -10,6 +10,7 @@ from tests.support.rebuilding import WAYS, host, new_lab
 
 A = host("a")
 OLD, NEW = "192.168.1.20", "192.168.1.21"
+CLOSED = "127.0.0.1"
 WEB = "web.red.svc.cluster.local"
 PORT = {"tcp-ports": "15432:80"}
 
@@ -92,10 +93,9 @@ def test_one_of_several_paths_stays_until_its_address_is_withdrawn(lab):
 
     put_machine(lab, NEW, "nas")
     assert (lab.up().code, list_addresses(lab)) == (0, [OLD, WEB])
-    assert (deploy_allowing(lab, "other.lan").code, list_addresses(lab)) == (0, [WEB])
-
+    assert (deploy_allowing(lab, "other.lan").code, list_addresses(lab)) == (0, [CLOSED, WEB])
     expose_paths(lab, app="web", more="web", files="nas")
-    assert (lab.up().code, list_addresses(lab)) == (0, [WEB, WEB])
+    assert (lab.up().code, list_addresses(lab)) == (0, [CLOSED, WEB, WEB])
 
 
 @pytest.mark.parametrize("allows_names", [False, True])

@@ -31,30 +31,29 @@ def host():
 
 
 @pytest.mark.parametrize(
-    "mistake",
+    ("mistake", "users"),
     [
-        {"sso_users": ""},
-        {"sso_user": "ann@example.com"},
-        {"so_usrs": "ann@example.com"},
-        {"/sso-users": "ann@example.com"} | UNRELATED_MISTAKE,
+        ({"sso_users": ""}, set()),
+        ({"sso_user": "ann@example.com"}, {"ann"}),
+        ({"so_usrs": "ann@example.com"}, {"ann", "bob"}),
+        ({"/sso-users": "ann@example.com"} | UNRELATED_MISTAKE, {"ann"}),
     ],
     ids=["invalid", "one typo", "two typos", "no prefix"],
 )
-def test_a_mistake_keeps_only_its_own_part(host, mistake):
+def test_a_mistaken_list_keeps_whom_it_may_name(host, mistake, users):
     host.deploy(**TEAM)
 
     host.deploy(**ROLE, **mistake)
 
-    assert host.admitted == MEMBERS - {"dev"}
-    assert host.deploy(**TEAM | ROLE).code == 0
+    assert host.admitted == {"ops", *users}
 
 
-def test_an_invalid_list_of_rules_stays_whole(host):
+def test_an_invalid_list_of_rules_loses_the_range_that_it_no_longer_names(host):
     host.deploy(rules=f"{OFFICE}, {NOBODY_ELSE}")
 
     host.deploy(rules=f"alow ip 192.0.2.7, {NOBODY_ELSE}")
 
-    assert host.admitted == {"office"}
+    assert host.admitted == set()
 
 
 def test_a_missing_secret_keeps_only_its_own_method(host):
@@ -234,7 +233,7 @@ def test_a_host_whose_sources_share_no_method_stays_as_it_is(host, own, sibling)
     host.lab.up()
 
     assert host.admitted == admitted
-    assert len(host.server.store.targets_of(host.lab.ids[HOST])) == 1
+    assert len({target["ip"] for target in host.server.store.targets_of(host.lab.ids[HOST])}) == 1
     host.site.delete("Ingress", "red", "a2")
     assert (host.lab.up().code, host.admitted) == (0, admitted)
 

@@ -1,12 +1,12 @@
 """Each edit that shuts a visitor out takes effect in one run, in each state of its host.
 
-Where an edit may wait, `pic status` fails for as long as the visitor gets in.
+Only the swap of a login method may wait, and `pic status` fails for as long as the visitor gets in.
 """
 
 import json
 import re
 from collections.abc import Callable
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import NamedTuple
 
 import pytest
@@ -59,17 +59,14 @@ EDITS = {
     "first password": Edit({}, PASSWORD, "stranger", "password"),
     "first list": Edit({}, OFFICE_ONLY, "stranger", "office"),
     "block": Edit(TEAM, {"block_access": "true"}, "ann"),
-}
-# These may wait in every state.
-WAITING_EDITS = {
     "last user": Edit({"sso_users": "ann@example.com"}, {"sso_users": ""}, "ann"),
-    "other method": Edit(PASSWORD, {"password_secret_ref": None, "sso_roles": "Ops"}, "password"),
 }
+OTHER_METHOD = Edit(PASSWORD, {"password_secret_ref": None, "sso_roles": "Ops"}, "password")
 
 
 @dataclass(frozen=True)
 class State:
-    """What is wrong with the host or held. `fits` selects the edits that may not wait then."""
+    """What is wrong with the host or held. `fits` selects the edits that lock nobody else out."""
 
     way: str = "own"
     extra: dict = field(default_factory=dict)
@@ -86,10 +83,6 @@ def has_login(edit):
 
 def leaves_rules(edit):
     return has_login(edit) and "rules" not in edit.change
-
-
-def has_only_members(edit):
-    return edit.before == TEAM and leaves_rules(edit)
 
 
 def make_rules(name="a", port=80):
@@ -144,7 +137,7 @@ STATES = {
     "path with another login": State(
         event=add_sibling(**{f"{NGINX}auth-url": "https://id.example.org"})
     ),
-    "impossible visibility": State("gateway", {"visibility": "private"}, fits=has_only_members),
+    "impossible visibility": State("gateway", {"visibility": "private"}, fits=lambda _edit: False),
     "invalid health check": State(extra=UNRELATED_MISTAKE),
     "invalid subdomain": State(extra={"subdomain": "-"}),
     "invalid sibling": State(event=add_sibling(backend_scheme="htps")),
@@ -173,6 +166,10 @@ def apply_edit(host, state, edit, *, together):
         host.deploy(**edit.before)
     if not edit.change:
         host.rotate_password()
+    # The state's own rules would replace those of the edit.
+    if "rules" in state.extra and "rules" in edit.change:
+        rules = ", ".join(filter(None, (state.extra["rules"], edit.change["rules"])))
+        host.extra = state.extra | {"rules": rules}
     host.apply(**edit.before | edit.change)
 
 
@@ -185,9 +182,9 @@ def try_edit(state, edit, *, together):
         run = host.lab.up()
         if host.admits(edit.out):
             return f"{edit.out} gets in"
-        if edit.stays and not host.admits(edit.stays):
+        if edit.stays and state.fits(edit) and not host.admits(edit.stays):
             return f"{edit.stays} is locked out"
-        if run.code not in (0, state.code):
+        if run.code not in (0, state.code) and state.fits(edit):
             return f"exit code {run.code}"
         if run.code and _list_digests(run) != _list_digests(host.lab.up()):
             return "the next run has other digests"
@@ -212,33 +209,17 @@ def _list_digests(run):
 )
 @pytest.mark.parametrize("state", STATES.values(), ids=STATES)
 def test_what_an_edit_takes_away_is_gone_after_one_run(state, together):
-    faults = {
-        name: try_edit(state, edit, together=together)
-        for name, edit in EDITS.items()
-        if state.fits(edit)
-    }
+    faults = {name: try_edit(state, edit, together=together) for name, edit in EDITS.items()}
 
-    assert faults
     assert {name: fault for name, fault in faults.items() if fault} == {}
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("state", STATES.values(), ids=STATES)
-def test_status_fails_while_an_edit_waits(state):
-    unreported = []
-    for name, edit in (EDITS | WAITING_EDITS).items():
-        if name in EDITS and state.fits(edit):
-            continue
-        # The state's own rules would replace those of the edit.
-        if "rules" in state.extra and "rules" in edit.change:
-            rules = ", ".join(filter(None, (state.extra["rules"], edit.change["rules"])))
-            cell = replace(state, extra=state.extra | {"rules": rules})
-        else:
-            cell = state
-        with new_host() as host:
-            apply_edit(host, cell, edit, together=True)
-            host.lab.up()
-            if is_unreported(host, edit.out):
-                unreported.append(name)
+def test_status_fails_while_the_swap_of_a_login_waits(state):
+    with new_host() as host:
+        apply_edit(host, state, OTHER_METHOD, together=True)
 
-    assert unreported == []
+        host.lab.up()
+
+        assert not is_unreported(host, OTHER_METHOD.out)

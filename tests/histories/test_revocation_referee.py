@@ -49,7 +49,7 @@ FAULTS = {
     "a removed member still gets in": (TEAM, ROLE, TEAM),
     "a removed login or an old password still works": (ROLE | PASSWORD, ROLE, ROLE | PASSWORD),
     "a stricter list of rules waits": (ROLE, ROLE | DENIAL, ROLE),
-    "a visitor is locked out whom no annotation removes": (TEAM, ROLE | {"sso-users": ""}, ROLE),
+    "a visitor is locked out whom no annotation removes": (TEAM, TEAM, ROLE),
     "rules stop a visitor whom no list stops": (WIDE, WIDE, TEAM | LOCKS),
     "a host with a login goes offline": (ROLE, ROLE, ROLE | {"block-access": "true"}),
 }
@@ -83,20 +83,21 @@ def test_the_referee_notices_if_pic_misreads_an_edit(symptom, is_refused):
     assert [violation.symptom for violation in world.violations] == [symptom]
 
 
-def test_a_held_list_of_rules_may_wait_as_a_whole():
+def test_a_held_list_of_rules_keeps_its_denial_and_loses_its_exception():
     ruled = ROLE | {"rules": "- deny path /admin/*\n- allow country NL"}
 
     world = replay_cleanly([Apply("red/a", ruled), Up(), Apply("red/a", ROLE)])
 
     assert world.counts["held weakened"]
+    assert world.referee.met["a host is narrowed while held as weakened"]
 
 
-def test_an_exception_from_the_login_stays_while_the_host_cannot_become_private():
+def test_a_host_is_blocked_while_it_cannot_become_private():
     private = WIDE | {"visibility": "private"}
 
     world = replay_cleanly([Apply("red/a", WIDE), Up(), Apply("red/a", private)])
 
-    assert world.referee.met["a status is checked while an intruder gets in"]
+    assert not world.referee.sights["a"].visits
 
 
 def test_an_explicit_edit_starts_from_what_a_refused_run_has_left():

@@ -1,4 +1,4 @@
-"""pic writes the list of rules that was asked for, or leaves the one that was approved."""
+"""pic writes the list of rules that was asked for, or one that admits only whom both lists do."""
 
 from random import Random
 
@@ -48,12 +48,16 @@ def test_a_held_list_leaves_the_office_in_and_can_be_undone(stack, author):
         stack.route(rules=text(COUNTRIES))
 
     assert (stack.up().code, stack.up().code) == (8, 8)
-    assert stack.live.door.rules == in_pangolin(OFFICE)
-    assert says(stack.held()[0]["reason"], "deny country AQ", "waits too")
+    assert (stack.gets_in(ip="10.1.2.3"), stack.gets_in()) == (True, False)
+    # The list from the dashboard stays whole, so only then do the new denials wait.
+    is_whole = author == "dashboard"
+    assert stack.gets_in(ip="10.1.2.3", country="AQ") == is_whole
+    assert ("waits too" in stack.held()[0]["reason"]) == is_whole
 
     stack.gateway()
     stack.route(rules=text(OFFICE) if author == "route" else None)
-    assert stack.up().code == 0
+    # The denials that have arrived go only with an approval, as any others do.
+    assert stack.up().code == (0 if is_whole else 8)
     assert (stack.gets_in(ip="10.1.2.3"), stack.gets_in()) == (True, False)
 
 
@@ -67,26 +71,25 @@ def test_the_closings_arrive_while_a_list_is_held(stack):
     assert stack.up().code == 8
     door = stack.live.door
     assert (door.blocked, len(door.users), door.password) == (True, 1, "red-second")
-    assert door.rules == in_pangolin(ADMIN)
+    assert door.rules == in_pangolin((*ADMIN, *COUNTRIES))
 
 
 @pytest.mark.parametrize("way_out", ["approve", "undo"])
-def test_a_kept_list_that_skips_the_requested_login_blocks_the_host(stack, way_out):
+def test_a_held_list_loses_the_rule_that_skips_the_requested_login(stack, way_out):
     stack.route(rules=text(EVERYONE))
     stack.up()
     stack.route(sso="true")
 
     held = stack.up()
     assert (held.code, stack.up().code, stack.gets_in()) == (8, 8, False)
-    assert says(stack.held()[0]["reason"], "everyone would get in", "blocked")
-    assert (stack.live.door.rules, stack.pic("status").code) == (in_pangolin(EVERYONE), 6)
+    assert stack.live.door == OPEN.but(sso=True, rules=in_pangolin(EVERYONE[:1]))
 
     if way_out == "approve":
         assert stack.up(acknowledge=printed_digests(held)[-1]).code == 0
         assert stack.live.door == OPEN.but(sso=True)
     else:
         stack.route(rules=text(EVERYONE), sso="true")
-        assert (stack.up().code, stack.gets_in()) == (0, True)
+        assert (stack.up().code, stack.gets_in()) == (8, False)
 
 
 def test_the_approved_end_of_a_block_does_not_open_a_host_with_such_a_list(stack):
@@ -124,7 +127,7 @@ def test_a_host_does_not_return_with_such_a_list(stack):
     stack.route(sso="true")
 
     held = stack.up()
-    assert (held.code, stack.up().code, stack.live) == (8, 8, None)
+    assert (held.code, stack.up().code, stack.gets_in()) == (8, 8, False)
     assert stack.up(acknowledge=printed_digests(held)[-1]).code == 0
     assert stack.live.door == OPEN.but(sso=True)
 
@@ -265,13 +268,12 @@ def test_a_take_over_waits_if_a_country_would_reach_more_paths(stack):
     assert [change["stays"] for change in stack.held()] == ["backends"]
 
 
-@pytest.mark.parametrize("author", ["route", "dashboard"])
-def test_a_list_that_only_allows_gets_a_warning_until_the_host_has_a_login(stack, author):
-    stack.route(rules=OFFICE[0] if author == "route" else None)
-    run = stack.up()
-    if author == "dashboard":
-        stack.edit("rules", OFFICE[:1])
-        run = stack.up(full=True)
+def test_a_list_from_the_dashboard_that_only_allows_gets_a_warning_until_there_is_a_login(stack):
+    stack.route()
+    stack.up()
+    stack.edit("rules", OFFICE[:1])
+
+    run = stack.up(full=True)
 
     assert run.code == 0
     assert says(run.warnings(HOST, "RulesOnlyAllow")[0], "keep nobody out", *DENY_ALL)
@@ -330,7 +332,7 @@ def edit(random, stack, sources):
 @pytest.mark.parametrize(
     "seed", [pytest.param(it, marks=pytest.mark.slow if it else ()) for it in range(12)]
 )
-def test_a_host_has_the_asked_list_its_last_one_or_the_approved_one_with_denials(stack, seed):
+def test_a_host_has_the_asked_list_or_admits_no_more_than_that_and_the_approved_one(stack, seed):
     random, sources = Random(seed), {"route": None, "gateway": None}  # noqa: S311 - seeded edits
     stack.route()
     run, approved = stack.up(), ()
@@ -343,10 +345,14 @@ def test_a_host_has_the_asked_list_its_last_one_or_the_approved_one_with_denials
         run = stack.up(full=True, acknowledge=",".join(digests))
 
         door = stack.live.door
-        added = [it for it in door.rules if it not in approved]
-        is_approved = tuple(it for it in door.rules if it not in added) == approved
-        has_denials = all(is_denial(it) and it in had for it in added)
-        assert door.rules in (asked, had) or (is_approved and has_denials), (sources, had, approved)
+        by_asked, by_approved, by_had, by_live = (
+            admitted(OPEN.but(rules=rules or ())) for rules in (asked, approved, had, door.rules)
+        )
+        is_narrowed = by_live <= by_approved and (by_live <= by_asked or not asked)
+        assert door.rules in (asked, had) or is_narrowed, (sources, had, approved)
+        # A list from the dashboard loses its exceptions if they get past a deployed denial.
+        if asked is not None and had == approved:
+            assert by_live >= by_asked & by_had, (sources, had, approved)
         # A held list of addresses must not leave the host open either.
         stays_open = asked and admits_strangers(door.rules) and not admits_strangers(asked)
         assert door.blocked == bool(asked is None or stays_open)

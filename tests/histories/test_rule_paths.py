@@ -24,7 +24,7 @@ def test_a_path_that_climbs_out_of_its_folder_waits_for_an_approval(host, way):
 
     held = host.deploy(sso_roles="Ops", rules=CLIMBING)
 
-    assert (held.code, host.admitted, host.admits("stranger/share/x")) == (8, {"ops"}, True)
+    assert (held.code, host.admitted, host.admits("stranger/share/x")) == (8, {"ops"}, False)
     assert says(held.report["held"][0]["reason"], "versions", "any request")
     assert "RuleDoubtful" in host.ask("diff").out
     approved = host.lab.up("--acknowledge", digest(held, HOST))

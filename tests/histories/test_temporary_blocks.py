@@ -92,12 +92,9 @@ def test_the_block_ends_when_the_source_no_longer_asks(lab, way, annotations):
 @pytest.mark.parametrize(
     "annotations",
     [
-        {"bare": {"rules": "deny path /admin/*"}},
-        {"bare": {"rules": COUNTRIES}},
         {"rules": COUNTRIES, "backend_scheme": "wrong"},
         {**LATE, "rules": "allow path /*"},
         {**REQUIRED, "rules": "allow path /*"},
-        {"login": "true", "sso": "false"},
         {"colour": "blue"},
         {"tls_secret_ref": "door"},
         {"bare": {"visibility": "external", "rules": "team-a"}},
@@ -421,12 +418,12 @@ def test_a_refused_password_for_some_paths_blocks_the_host(lab):
     assert observe(lab, "/admin/users") == "blocked"
 
 
-def test_a_login_for_some_paths_is_too_little_for_a_source_that_asks_for_all(lab):
+def test_a_login_for_some_paths_covers_all_paths_while_the_new_allow_waits(lab):
     deploy(lab, sso="true", **ADMIN_LOGIN)
 
     run = deploy(lab, sso="true", rules="allow cidr 10.0.0.0/8")
 
-    assert (run.held, observe(lab)) == ({A: {"weakened"}}, "blocked")
+    assert (run.held, observe(lab)) == ({A: {"weakened"}}, "protected")
 
 
 @pytest.mark.parametrize("trouble", ["kill", "lost state", "new cluster"])

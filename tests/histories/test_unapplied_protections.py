@@ -152,3 +152,14 @@ def test_a_sure_sign_on_a_live_path_or_of_pics_own_blocks_the_whole_host(app, is
     app.write({"/admin": "admin"}, "second", bare=sign)
 
     assert (app.job().code, app.is_blocked) == (FAILED, True)
+
+
+def test_a_login_on_the_second_source_blocks_a_host_whose_paths_the_run_has_not_read(app):
+    app.write()
+    app.write({"/admin": "admin"}, "a2")
+    app.deploy()
+    app.write({"/admin": "admin"}, "a2", bare=AUTH_URL)
+
+    assert [(app.up().code, app.is_blocked) for _ in range(3)] == [(OK, True)] * 3
+    app.write({"/admin": "admin"}, "a2")
+    assert (app.up().code, app.answer("/admin")) == (OK, "admin.red")

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.histories import machine, replaying
+from tests.histories import machine, replaying, strange_keys
 from tests.histories.choosing_edits import EXPLICIT
 from tests.histories.choosing_widenings import DOUBTED, UNDOUBTED
 from tests.histories.steps import FURTHER_WORDS, WORDS, Apply, Set, Up
@@ -67,8 +67,9 @@ def test_a_doubtful_edit_has_to_wait(edits):
     referee = judge_run(edit_hosts(edits))
     assert (referee.violations, referee.edits.outcomes["deployed"]) == ([], 0)
 
-    # Even within a limit, pic publishes no host whose protection only lacks the prefix.
-    opening = [new for _, new in edits if new.keys().isdisjoint(("/rules", "/visibility"))]
+    # Even within a limit, pic publishes no host with a sure sign of a protection.
+    signs = strange_keys.UNPREFIXED | strange_keys.GUESSED | {"rules": "- allow cidr 10.0.0.0/8"}
+    opening = [new for _, new in edits if not strange_keys.has_any(new, signs)]
     violations = judge_run(edit_hosts(edits), LAX).violations
     assert [violation.invariant for violation in violations] == [1] * len(opening)
 

@@ -7,7 +7,7 @@ import pytest
 
 from tests.support.narrowing import HOST, OFFICE, new_host
 
-ADD, INSTEAD = r"add (deny path \S+)$", r"[Ww]rite (.+) instead\b"
+ADD, INSTEAD = r"adds (deny path \S+)$", r"[Ww]rite (.+) instead\b"
 DENIALS = r"(deny cidr \S+) and (deny cidr \S+)"
 WHOLE_LIST = r"write the rules (.+)$"
 # A rule, where its message has the proposal, the annotation with that, and who then stays out.

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.histories import asks
 from tests.histories.luck import Luck
 from tests.histories.steps import Kill
 from tests.support.narrowing import NOBODY_ELSE, OFFICE, VPN, new_host
@@ -48,7 +49,6 @@ def test_a_comment_that_swallows_a_deployed_deny_is_held(host):
 @pytest.mark.parametrize(
     "new",
     [
-        "deny path /admin*",
         "deny path /admin/",
         "deny path /#/admin/*",
         "- deny path /admin/*;",
@@ -79,10 +79,9 @@ def test_a_final_slash_in_place_of_the_star_does_not_open_the_folder(host):
         ("deny path /admin/*", "pass path /admin/"),
         ("deny path /*", "deny path /"),
         ("pass path /admin/*, allow path /*", "pass path /admin/, allow path /*"),
-        (f"pass cidr 10.0.0.0/8, {NOBODY_ELSE}", "pass cidr 10.0.0.0/8, deny cidr 0.0.0.0/0"),
     ],
 )
-def test_a_rule_that_loses_its_star_or_its_twin_for_ipv6_is_held_beside_a_login(host, old, new):
+def test_a_rule_that_loses_its_star_is_held_beside_a_login(host, old, new):
     run = edit_rules(host, old, new, sso_roles="Ops")
 
     assert (run.code, len(run.report["held"])) == (8, 1)
@@ -161,17 +160,24 @@ def test_a_folder_that_another_rule_covers_needs_no_star(host):
 
 
 @slow
-def test_a_pass_that_only_looks_like_the_deployed_one_is_held(host):
-    old = "pass path /admin/*, allow path /*"
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        (NO_ADMIN, "deny path /admin*"),
+        ("pass path /admin/*, allow path /*", "pass path /admin*, allow path /*"),
+        (f"pass cidr 10.0.0.0/8, {NOBODY_ELSE}", "pass cidr 10.0.0.0/8, deny cidr 0.0.0.0/0"),
+    ],
+)
+def test_a_slip_whose_meaning_pic_adds_opens_nothing_and_is_not_held(host, old, new):
+    run = edit_rules(host, old, new, sso="true")
 
-    run = edit_rules(host, old, old.replace("/admin/*", "/admin*"), sso="true")
-
-    assert (len(run.report["held"]), host.admits("stranger/admin/users")) == (1, False)
+    assert (run.code, host.admits("stranger/admin/users")) == (0, False)
+    assert set(map(asks.rule, old.split(", "))) <= set(host.door.rules)
 
 
 @slow
 def test_the_digest_approves_a_doubted_edit(host):
-    (held,) = edit_rules(host, NO_ADMIN, "deny path /admin*").report["held"]
+    (held,) = edit_rules(host, NO_ADMIN, "deny path /admin/").report["held"]
 
     assert (host.lab.up(acknowledge=held["digest"]).code, host.admits("stranger/admin/x")) == (
         0,
@@ -212,18 +218,18 @@ def test_a_new_doubt_without_a_removal_is_deployed(host):
 def test_a_member_goes_at_once_while_the_rules_wait(host):
     host.deploy(sso_roles="Devs, Ops", rules=NO_ADMIN)
 
-    run = host.deploy(sso_roles="Ops", rules="deny path /admin*")
+    run = host.deploy(sso_roles="Ops", rules="deny path /admin/")
 
     assert (run.code, host.admitted, host.admits("ops/admin/x")) == (8, {"ops"}, False)
 
 
 @slow
-def test_the_job_fails_if_the_waiting_list_keeps_a_removed_visitor_in(host):
+def test_a_removed_range_goes_at_once_while_the_rest_of_its_list_waits(host):
     old = f"deny path /admin/*, {OFFICE}, {VPN}, {NOBODY_ELSE}"
 
-    run = edit_rules(host, old, f"deny path /admin*, {OFFICE}, {NOBODY_ELSE}")
+    run = edit_rules(host, old, f"deny path /admin/, {OFFICE}, {NOBODY_ELSE}")
 
-    assert (run.code, host.admitted, host.admits("office/admin/x")) == (6, {"office", "vpn"}, False)
+    assert (run.code, host.admitted, host.admits("office/admin/x")) == (8, {"office"}, False)
 
 
 @slow

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.histories.pangolin import OPS
 from tests.support.controllers import MIDDLEWARES
 from tests.support.narrowing import HOST, NOBODY_ELSE, OFFICE, UNRELATED_MISTAKE, VPN, new_host
 from tests.support.rebuilding import digest
@@ -117,15 +118,24 @@ def test_the_list_outlasts_other_trouble_and_never_becomes_pics_own(host, own, l
     door = edit_rules(host, annotations, lines)
     first = digest(host.lab.up("--full"), HOST)
     assert digest(host.lab.up(), HOST) == first
-    for slip in ({}, annotations | UNRELATED_MISTAKE, annotations | {"sso_roles": "Ops, Devs"}):
+    slips = (UNRELATED_MISTAKE, {"sso_roles": "Ops, Devs"})
+    for slip in ({"rules": own}, *(annotations | slip for slip in slips)):
         host.deploy(**slip)
         assert host.door == door
     assert (host.lab.up(ingressClasses=["other"]).code, host.door) == (3, door)
     assert (host.deploy(**annotations).code, host.door) == (8, door)
 
-    host.edit_in_dashboard("rules", ())
-
+    host.edit_in_dashboard("rules", (HOOK,) * (own == HOOK))
     assert (host.lab.up().code, len(host.door.rules)) == (0, int(own == HOOK))
+
+
+def test_an_allow_that_is_deleted_and_restored_locks_out_nobody_whom_the_dashboard_admits(host):
+    edit_rules(host, ROLE | {"rules": HOOK}, (HOOK, *ONLY_NL))
+
+    for annotations in (ROLE, ROLE | {"rules": HOOK}):
+        assert host.deploy(**annotations).code == 8
+        assert host.lets_in(roles=(OPS,), country="NL")
+        assert not host.admits("stranger/hook/x")
 
 
 @pytest.mark.slow

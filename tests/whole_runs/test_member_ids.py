@@ -240,16 +240,16 @@ def test_a_namesake_neither_gets_in_nor_displaces_a_user(host):
 
 @slow
 @pytest.mark.parametrize("was_noticed", [False, True])
-def test_a_recreated_account_waits_only_if_a_run_has_removed_the_old_one(host, was_noticed):
+def test_a_recreated_account_waits_for_an_approval(host, was_noticed):
     host.deploy(sso_users=BOTH)
     remove_ann(host)
     if was_noticed:
         host.lab.up()
-    again = host.server.store.user("home", OLD)
+    host.server.store.user("home", OLD)
 
     code = host.lab.up().code
 
-    assert (code, list_stored_ids(host)) == ((8, {BOB}) if was_noticed else (0, {again, BOB}))
+    assert (code, list_stored_ids(host)) == (8, {BOB})
 
 
 @slow

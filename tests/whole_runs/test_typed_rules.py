@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from tests.histories.doors import admitted
 from tests.support.narrowing import HOST, NOBODY_ELSE, OFFICE, VPN, new_host
 from tests.support.rebuilding import digest
 
@@ -117,7 +118,8 @@ def test_a_new_reading_that_opens_a_path_is_held_until_the_owner_edits_it(host, 
     runs.append(host.deploy(**ROLE, rules=f"# the API\n{rules}"))
 
     assert len({digest(run, HOST) for run in runs}) == 1
-    assert (host.door, host.admits(visit)) == (door, False)
+    assert admitted(host.door) == admitted(door)
+    assert not host.admits(visit)
 
     run = host.deploy(**ROLE, rules=rules.replace(",", "").replace("'", ""))
 

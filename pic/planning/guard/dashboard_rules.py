@@ -78,16 +78,13 @@ def _keeps_live_rules(
     declared = effective_access.compute_policy_after(resource, live)
     if not effective_access.has_stricter_live_rules(host.entry, live, declared):
         return False
-    if host.is_moved_by(resource) or declared.rules not in (host.approved.rules, live.policy.rules):
+    is_unchanged = declared.rules in (host.approved.rules, live.policy.rules)
+    is_narrowed = host.planned is not None and declared.rules != host.planned.spec.policy.rules
+    if host.is_moved_by(resource) or not (is_unchanged or is_narrowed):
         return False
     requested = desired.requested_access.get(live.key)
-    if requested and requested.policy.rules == declared.rules:
-        return False  # The annotation asks for these very rules.
-    if resource.kept or host.planned is None:
-        return True
-    # An annotation that lets more visitors in would be held even without the dashboard.
-    asked_rules = host.planned.spec.policy.rules
-    return not effective_access.widens_rules(declared, host.entry.own_rules or (), asked_rules)
+    # If the annotation asks for these very rules, they become pic's own.
+    return not (requested and requested.policy.rules == declared.rules)
 
 
 def _declare_rules(builder: PlanBuilder, name: str, rules: Rules) -> None:

@@ -104,10 +104,16 @@ class ForeignProtectionCheck:
         # Without a path of its own, a source may still have all requests of the host.
         if all(other.ingress.key == claim.ingress.key for other in claimed.claims):
             return True
+        if not live.routing.is_read:
+            return merged.resource is not None and self._is_deployed(merged.resource, live)
         own_paths = (
             path for path in self.routing.written if path.claim.ingress.key == claim.ingress.key
         )
-        return live.routing.is_read and closed_paths.has_live_path(live.spec.targets, own_paths)
+        return closed_paths.has_live_path(live.spec.targets, own_paths)
+
+    def _is_deployed(self, resource: Resource, live: LiveResource) -> bool:
+        entry = self.inventory.find_registered_entry(resource.host, live.namespace)
+        return entry is not None and entry.spec_hash == serialise.hash_spec(resource.spec)
 
     def _close_paths(
         self, merged: MergedHost, to_hold: Sequence[Claim], serving: Sequence[Claim]
@@ -172,7 +178,7 @@ class ForeignProtectionCheck:
         if resource.kept:
             return ()
         # The host is planned exactly as it was deployed, so it has no new path.
-        if entry and entry.spec_hash == serialise.hash_spec(resource.spec):
+        if self._is_deployed(resource, claimed.live):
             return ()
         return unprotected_paths.select_claims_adding_paths(
             claims, self.routing.routes, resource.spec, claimed.live

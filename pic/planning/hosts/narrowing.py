@@ -114,9 +114,7 @@ class Narrower:
         entry = self._request.memory.find_entry(live.host) or make_entry_from_live(live)
         before = effective_access.compute_policy_after(resource, live)
         unseen = written_access.find_unseen_annotations(entry, sources)
-        valid = [
-            valid_items.with_valid_items(source, before, self._is_supported) for source in sources
-        ]
+        valid = valid_items.with_valid_items(sources, entry, before, self._is_supported)
         host = _Host(live, entry, self._read_sources(valid, entry), unseen)
         protecting = [
             claim for source in protectors for claim in self._read_sources([source], entry).separate

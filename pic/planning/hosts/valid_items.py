@@ -6,13 +6,14 @@ visitors off a host.
 """
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from pic.model.access_control.access import AccessRule
 from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
 from pic.model.access_control.widening import list_common_members
 from pic.model.ingress import Ingress
+from pic.model.register import HostEntry, hash_source
 from pic.planning.sources import access_values, annotations
 from pic.planning.sources.keys import PASSING, PREFIX
 
@@ -21,18 +22,38 @@ _NOBODY = "nobody@pic.invalid"
 
 
 def with_valid_items(
-    source: Ingress, old: AccessPolicy, is_supported: Callable[[AccessRule], bool]
-) -> Ingress:
-    """Return a source in which each list that the host has is valid, and under its right key.
+    sources: Sequence[Ingress],
+    entry: HostEntry,
+    old: AccessPolicy,
+    is_supported: Callable[[AccessRule], bool],
+) -> list[Ingress]:
+    """Return sources in which each list that their host has is valid, and under its right key.
 
     Args:
-        source: An Ingress, a route or a Gateway.
+        sources: The Ingresses, routes and Gateways of the host.
+        entry: Says which annotations each source had when the host was last deployed.
         old: The present access of the host.
         is_supported: Says whether Pangolin has the kind of a rule.
     """
     # A public host is blocked instead. A rule from a broken list would outlast the correction.
     if not (old.has_login or old.rules):
-        return source
+        return list(sources)
+    keys = [hash_source(source.about) for source in sources]
+    deployed = [set(entry.recorded_sources.get(key, ())) for key in keys]
+    of_all = set().union(*deployed)
+    return [
+        _correct_lists(source, of_all - own, old, is_supported)
+        for source, own in zip(sources, deployed, strict=True)
+    ]
+
+
+def _correct_lists(
+    source: Ingress,
+    of_others: set[str],
+    old: AccessPolicy,
+    is_supported: Callable[[AccessRule], bool],
+) -> Ingress:
+    """Return one source with valid lists. `of_others` has those that only other sources had."""
     parts = [part for part in (*MEMBERS, Part.EMAILS) if getattr(old, part)]
     parts_by_name = {PASSING[part]: part for part in (*parts, Part.RULES)}
     values = dict(source.annotations)
@@ -46,8 +67,11 @@ def with_valid_items(
         invalid.add(PASSING[Part.RULES])
     for name in invalid.intersection(parts_by_name):
         text = values[f"{PREFIX}{name}"] or ""
-        if len(text) <= annotations.LONGEST_LIST:
-            items = _list_valid_items(parts_by_name[name], text.strip(), old, is_supported)
+        if len(text) > annotations.LONGEST_LIST:
+            continue
+        items = _list_valid_items(parts_by_name[name], text.strip(), old, is_supported)
+        # A list without any name takes nobody off the list of another source.
+        if items != [_NOBODY] or name not in of_others:
             values[f"{PREFIX}{name}"] = json.dumps(items, ensure_ascii=False)
     return replace(source, annotations=values)
 

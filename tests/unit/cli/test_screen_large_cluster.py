@@ -138,7 +138,7 @@ def test_up_says_once_what_is_held_and_what_the_engine_repeats(
 ) -> None:
     live = live_object(HOST)
     live["spec"]["httpConfig"]["sso"] = True
-    fill_cluster(api, [ingress("web", HOST), ingress("odd", OTHER, x="y")], live)
+    fill_cluster(api, [ingress("web", HOST), ingress("odd", OTHER, x="y", sso="true")], live)
     notices = json.loads(run_pic(capsys, "plan", "--output", "json")[1])["notices"]
     # The program tells the engine each warning as a report shows it, but without the level.
     subjects = {"UnknownAnnotation": ("odd", None), "Held": ("web", HOST)}

@@ -356,8 +356,10 @@ def _guess_row(key: str) -> _Match | None:
     # Underscores become dashes, so that the patterns find the word boundaries.
     prefix, _, name = key.lower().replace("_", "-").partition("/")
     is_for_pangolin = "pangolin" in prefix or "newt" in prefix.split(".")[0].split("-")
-    # A key that names one of pic's own protections counts as that.
-    if controller is None and (resolve_stray_key(key) or f".{prefix}".endswith(_ORDINARY_SUFFIXES)):
+    # A key that names one of pic's own protections counts as that. But another tool for Pangolin
+    # writes its rules in a syntax of its own.
+    is_of_pic = resolve_stray_key(key) and not (is_for_pangolin and name == "rules")
+    if controller is None and (is_of_pic or f".{prefix}".endswith(_ORDINARY_SUFFIXES)):
         return None
     if controller is None and not is_for_pangolin and not _BLUEPRINT_NAMES.fullmatch(name):
         if balancers.suggests_restriction(f"{prefix}/{name}"):

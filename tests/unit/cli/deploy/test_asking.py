@@ -151,7 +151,9 @@ def test_held_changes_and_warnings_are_above_the_questions(
 ) -> None:
     live = live_object(HOST)
     live["spec"]["httpConfig"]["sso"] = True
-    fill_cluster(api, [ingress("web", HOST), ingress("new", "new.example.com", x="y")], live)
+    fill_cluster(
+        api, [ingress("web", HOST), ingress("new", "new.example.com", x="y", sso="true")], live
+    )
     err = at_terminal(monkeypatch)
     engines(FakeEngine(root, None))
 

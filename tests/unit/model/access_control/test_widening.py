@@ -11,7 +11,7 @@ import pytest
 
 from pic.model.access_control.access import OPENNESS
 from pic.model.access_control.policy import OPEN, AccessLevel, AccessPolicy, Part
-from pic.model.access_control.widening import find_widenings, restrict_policy
+from pic.model.access_control.widening import find_widenings, may_narrow_rules, restrict_policy
 from tests.support.policies import CREDENTIALS, REQUESTS, admitted, rules
 
 STAMP = "apps/door 1 1"
@@ -92,7 +92,8 @@ def test_a_restricted_change_opens_nothing_and_is_the_same_in_the_next_run(unive
 
         assert who(universe, kept) <= who(universe, before), (before, wanted)
         assert find_widenings(before, kept) == [], (before, wanted)
-        assert kept.rules in (before.rules, wanted.rules), (before, wanted)
+        is_narrowed = may_narrow_rules(before)
+        assert is_narrowed or kept.rules in (before.rules, wanted.rules), (before, wanted)
         assert tokens(restrict_policy(kept, wanted), wanted) == tokens(kept, wanted), (
             before,
             wanted,

@@ -329,13 +329,16 @@ def test_a_host_that_would_be_private_for_others_stays_as_it_is(world):
 
 @pytest.mark.parametrize(("before", "methods"), [({}, {"sso"}), (LOCK, {"password"})])
 @pytest.mark.parametrize("flaw", [{"tunnel_name": "none"}, {"rules": "- deny ip 192.0.2.1"}])
-def test_a_host_that_cannot_become_private_has_a_login_and_says_so(world, before, methods, flaw):
+def test_a_host_that_cannot_become_private_is_blocked_and_keeps_a_login(
+    world, before, methods, flaw
+):
     world.ask(before)
 
     context = world.ask(PRIVATE | flaw)
 
     assert (world.methods(), held(context)) == (methods, [])
-    assert says(said(context, Reason.PROTECTION_UNSUPPORTED), HOST)
+    assert says(said(context, Reason.PROTECTION_MISSING), HOST, "should be private")
+    assert world.publisher.server.reach(HOST) == "blocked"
 
 
 @pytest.mark.parametrize("asked", [{"tunnel_name": "none", **LOCK}, MISSING, {"visibility": "x"}])

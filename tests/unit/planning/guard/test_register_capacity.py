@@ -185,7 +185,7 @@ def test_with_pangolin_what_waits_is_told_and_keeps_its_rules(tmp_path, monkeypa
     old, new = hosts(2)
     short = "- deny ip 192.0.2.1"
     long = "\n".join(f"- deny ip 192.0.2.{it}" for it in range(1, 100))
-    monkeypatch.setattr(register_capacity, "_SOFT_LIMIT", 1000)
+    monkeypatch.setattr(register_capacity, "SOFT_LIMIT", 1000)
     monkeypatch.setattr(register_capacity, "_HARD_LIMIT", 1000)
     with publishing(tmp_path) as publisher:
         publisher.ingresses(ingress("old", old, rules=short))

@@ -1,9 +1,11 @@
 """Tests what needs an approval after Pangolin has refused a write."""
 
+import json
+
 import pytest
 
 from tests.histories import dashboard, objects
-from tests.support.rebuilding import digest, host, new_lab
+from tests.support.rebuilding import new_lab
 
 pytestmark = pytest.mark.slow
 
@@ -45,7 +47,8 @@ def list_rule_values(lab):
 @pytest.mark.parametrize(("added", "code"), [(set(), 0), ({"/admin/*"}, HELD)])
 def test_only_a_denial_that_was_added_after_the_failure_is_held(lab, added, code):
     deploy(lab, **COUNTRY)
-    approval = digest(deploy(lab, rules="deny country BV"), host("a"))
+    lab.expose("a", rules="deny country BV")
+    approval = json.loads(lab.pic("diff", "--output", "json").out)["held"][0]["digest"]
     fail_to_deploy(lab, "--acknowledge", approval, rules="deny country BV")
     fail_to_deploy(lab, rules="deny country BV")
     for path in added:

@@ -37,13 +37,13 @@ def test_the_verdict_counts_a_host_that_only_the_branch_has_refused(repo):
     assert repo.diff().out.endswith("No changes, 1 host refused, 1 new warning.\n")
 
 
-def test_a_host_that_gets_the_annotation_stays_with_a_warning(repo):
+def test_a_host_that_gets_the_annotation_is_blocked(repo):
     repo.write("deploy/wiki.yaml", ingress("wiki"))
     repo.commit()
     repo.write("deploy/wiki.yaml", wiki())
 
-    assert repo.changes() == {}
-    assert says(repo.diff().out, "wiki.example.com", "is public")
+    assert repo.changes() == {"updated": ["wiki"]}
+    assert says(repo.diff().out, "block wiki.example.com", AUTH_URL)
 
 
 def test_an_untouched_host_on_both_sides_is_no_news(merged):
@@ -58,7 +58,7 @@ def test_a_changed_host_on_both_sides_counts_as_live(merged):
     merged.write("deploy/wiki.yaml", wiki(port=8080))
 
     assert merged.changes() == {}
-    assert says(merged.diff().out, AUTH_URL, "keeps its present")
+    assert says(merged.diff().out, AUTH_URL, "blocks wiki.example.com")
 
 
 @pytest.mark.parametrize("body", [ingress("wiki"), wiki(sso="false")])

@@ -3,6 +3,7 @@
 import pytest
 
 from tests.support.commits import PREFIX, ingress, stack_file
+from tests.support.wording import says
 
 pytestmark = pytest.mark.slow
 
@@ -42,14 +43,13 @@ def test_a_host_whose_allow_list_is_dropped_stays_as_it_is(repo):
     assert repo.changes() == {"held": ["web"]}
 
 
-def test_a_host_whose_allow_rule_is_replaced_keeps_it_until_approval(repo):
+def test_a_host_whose_allow_rule_is_replaced_loses_it_before_the_approval(repo):
     other = ALLOW_LIST.replace("203.0.113", "198.51.100")
     change(repo, ingress("web", rules=ALLOW_LIST), ingress("web", rules=other))
 
     out = repo.diff("--output=markdown").out
 
-    assert "If pic holds the change, the host keeps its rules" in out
-    assert "delay this: removing allow cidr 203.0.113.0/24" in out.replace("`", "")
+    assert says(out, "If pic holds the change")
 
 
 def test_a_new_host_shows_its_rules(repo):

@@ -19,7 +19,7 @@ def freeze(stack, way, annotations):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("way", ["site", "annotation", "held"])
-def test_an_edited_path_is_an_error_until_a_usual_run_can_repair_it(stack, way):
+def test_an_edited_path_is_an_error_until_a_run_has_repaired_it(stack, way):
     stack.do(Apply("red/a2"), Apply("red/b"), Up())
     freeze(stack, way, {})
     stack.do(Up())
@@ -27,8 +27,9 @@ def test_an_edited_path_is_an_error_until_a_usual_run_can_repair_it(stack, way):
     for target in stack.site.server.store.targets.values():
         target.update(path=None, pathMatchType=None)
 
-    for _ in range(3):
-        assert stack.row()[1]["state"] == "error"
+    # A kept host gets the paths that its sources write, but a held one has a source too few.
+    for state in ("error", *["error" if way == "held" else "ready"] * 2):
+        assert stack.row()[1]["state"] == state
         stack.do(Up())
 
     stack.do(Apply("red/a2"), Up())

@@ -381,8 +381,7 @@ def test_two_whitelists_without_an_address_in_common_open_nothing(publisher: Pub
 
     publisher.deploy()
 
-    found = on_the_server(publisher)
-    assert (found["emails"], found["sso"], publisher.server.reach(HOST)) == ([], True, "login")
+    assert publisher.server.reach(HOST) == "nothing"
 
 
 def test_a_rule_counts_before_the_login(publisher: Publisher) -> None:

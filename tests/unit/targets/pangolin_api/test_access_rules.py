@@ -9,6 +9,7 @@ from dev.pangolin_api import rule_values
 from dev.pangolin_api.messages import Refusal
 from dev.pangolin_api.profiles import V1_19, V1_22
 from pic.model.access_control import access
+from pic.model.access_control.meant_rules import select_written_rules
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.access_control.widening import find_widenings
 from pic.model.notices import Reason
@@ -56,7 +57,9 @@ def test_each_rule_that_pangolin_accepts_can_be_written_and_is_equal(match):
     rules = [PangolinRule(1, "DROP", match, it).planned for it in accepted]
 
     assert rules
-    assert [parsed(it.for_annotation) for it in rules] == [(it,) for it in rules]
+    assert [select_written_rules(parsed(it.for_annotation)) for it in rules] == [
+        (it,) for it in rules
+    ]
     assert [access.parse_rule(it.written) for it in rules] == rules
 
 

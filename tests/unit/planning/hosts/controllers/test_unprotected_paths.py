@@ -55,12 +55,13 @@ def test_an_ingress_does_not_join_a_host_in_pangolin_itself(tmp_path, setting):
         def deployed(*ingresses, **settings):
             stack.ingresses(*ingresses)
             (resource,) = stack.deploy(**settings).plan.resources
-            return len(resource.spec.targets), resource.kept
+            return sum(not target.is_closed for target in resource.spec.targets), resource.kept
 
         assert deployed(at("/"), **hold) == (1, False)
-        assert [deployed(at("/"), admin, **hold) for _ in range(2)] == [(1, True)] * 2
+        assert [deployed(at("/"), admin, **hold) for _ in range(2)] == [(1, False)] * 2
         assert deployed(at("/"), admin, foreign_protection=ForeignProtection.WARN) == (2, False)
         assert deployed(at("/"), admin, **hold) == (2, False)
+        assert [route.gate.access for route in stack.server.routes] == ["blocked"] * 2
         assert deployed(at("/"), admin, at("/new"), **hold) == (3, False)
 
 

@@ -42,6 +42,9 @@ def selecting(selector: Object | None) -> Object:
 
 
 # Each case has its objects, and the facts that its notice names beside the Gateway.
+REFUSED_BY_SPEC = (
+    *("protocol", "same namespace", "other kind", "no selector", "other label", "listener set"),
+)
 KEPT_OUT = {
     "no gateway": ([route()], []),
     "no section": ([gateway(), route(parentRefs=[parent(sectionName="web")])], ["web"]),
@@ -96,14 +99,18 @@ def test_what_keeps_a_route_out_is_named_and_removes_nothing(why: str, entry: ob
     objects, facts = KEPT_OUT[why]
     new, live = World(gateways=[entry]), World(gateways=[entry]).deploy(gateway(), route())
 
-    assert (new.see(*objects), live.see(*objects)) == ({}, HELD)
+    # The spec of a Gateway takes a route's paths away. A missing Gateway may be a slip.
+    is_refused = entry != THROUGH and why in REFUSED_BY_SPEC
+    assert new.see(*objects) == {}
+    assert live.see(*objects) == ({HOST: "blocked (kept)"} if is_refused else HELD)
     assert (new.reasons, new.notices) == (
         [("HTTPRoute apps/web", "RouteNotAttached")],
-        live.notices,
+        live.notices[:1],
     )
+    assert any("NoPathServes" in notice for notice in live.notices) == is_refused
     assert says(new.notices, "edge/public", *facts)
     assert [it.plan.sources[0].ending for it in (new, live)] == ["refused", "held"]
-    assert not live.changes.needs_run
+    assert live.changes.needs_run == is_refused
 
 
 @pytest.mark.parametrize(

@@ -282,7 +282,7 @@ def test_a_service_with_2000_refused_ports_costs_little_memory(
         ({"sso": "false"}, [PORT, "udp:53"]),
         ({"rules": "- deny path /*"}, [PORT]),
         ({f"{PREFIX}login": "true"}, [PORT]),
-        ({f"{PREFIX}login": "true", f"{PREFIX}sso": "false"}, [PORT, "udp:53"]),
+        ({f"{PREFIX}login": "true", f"{PREFIX}sso": "false"}, [PORT]),
     ],
     ids=str,
 )

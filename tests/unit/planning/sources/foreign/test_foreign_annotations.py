@@ -232,7 +232,8 @@ def test_no_annotation_of_corelyr_is_unknown_or_taken_for_a_slip() -> None:
         (f"{NGINX}rewrite-target", None, None),
         ("newt-sidecar/enabled", "0", "false"),
         (f"{LB}load-balancer-source-ranges", "192.0.2.0/24", "true"),
-        ("gethomepage.dev/widget.password", "made-up", "true"),
+        ("gethomepage.dev/widget.password", "made-up", None),
+        ("example.com/auth-url", "https://id.example.com", "true"),
         ("pangolin.p3l1.de/site", "", ""),
     ],
 )
