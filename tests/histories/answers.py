@@ -69,11 +69,13 @@ class Answers:
         answers = {
             pair for pair in reach.live(self._server.routes, case.host) if pair[0] in written
         }
-        closed = {pair for pair in answers if "127.0.0.1" in pair[1]}
+        closed = {pair for pair in answers if pair[1] == reach.CLOSED}
         if wrong := answers - closed - asked - self._had[case.host]:
             yield "a path is answered by the backend of another one", f"{sorted(wrong)}"
         if left := {pair for pair in self._list_own_answers(case.host) if pair[0] not in written}:
             yield "a path that no source writes is still served", f"{sorted(left)}"
-        has_filter = any(ask.exposes_filtered for ask in case.asks)
+        has_filter = any(ask.exposes_filtered for ask in case.asks) or any(
+            map(self._tenants.filter_of, self._tenants.asking(case.host))
+        )
         if closed and not (waits or has_filter):
             yield "a sound path is closed", f"{sorted(closed)}"

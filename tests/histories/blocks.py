@@ -137,7 +137,8 @@ class Blocks:
         self._referee.met["a public host is blocked for a protection"] += 1
         gateway = self._tenants.gateways.get(ask.gateway)
         has_no_path = gateway and not gateway.admits and not ask.is_proxied
-        if has_sure_sign or has_no_path or (ask.is_flawed and ask.wants_protection):
+        lacks_denial = ask.is_unmet and any(rule[0] == "DROP" for rule in ask.door.rules)
+        if has_sure_sign or has_no_path or lacks_denial or (ask.is_flawed and ask.wants_protection):
             self._blocked[case.host] = case.stack, case.asks, sight
             return
         # pic cannot tell whom an invalid list would have kept out.

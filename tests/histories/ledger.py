@@ -50,7 +50,7 @@ class Record:
         lost: `register` or `both`, if the stack has lost that and not deployed the host since.
         is_displaced: Whether its resource had another name when the last deployment began.
         sources: Those that pic may have noted for it, as in `Tenants.source`.
-        forgotten: The locks that it had at such a loss, which pic then takes for those of others.
+        forgotten: The logins that it had at such a loss, which pic then takes for those of others.
     """
 
     excuse: object
@@ -168,6 +168,7 @@ class Record:
     def lose_authorship(self, door):
         """Note that pic takes the locks and members that it has set for those of the dashboard."""
         self.forgotten |= {(it, getattr(door, it)) for it in LOCKS}
+        self.forgotten |= {("whitelist", door.whitelist)} if door.whitelist else set()
         # They are not approved yet if a block has kept everyone out since they were set.
         for part in ("roles", "users", "whitelist") if self.approved and door.blocked else ():
             self.approved[part].add(getattr(door, part))

@@ -70,6 +70,16 @@ def _find_listed(door, part, speakers):
     return members
 
 
+def empties_whitelist(door, statements):
+    """Say whether some statements leave nobody on a whitelist that is a door's only login."""
+    if list_methods(door) != {"whitelist"}:
+        return False
+    lists = ({**each.salvaged, **each.values}.get("whitelist") for each in statements)
+    return not _expand(door.whitelist).intersection(
+        *(_expand(it) for it in lists if it is not None)
+    )
+
+
 def _is_absent(part, statements):
     return not any(part in statement.parts | statement.doubted for statement in statements)
 

@@ -14,6 +14,7 @@ from tests.histories.steps import CLUSTER_ADDRESS, NAMESPACES, PLATFORM, full_na
 
 # Between them, they tell apart all paths and kinds of match that the steps can write.
 PROBES = ("/", "/hook", "/hook/x", "/admin", "/admin/x")
+CLOSED = "the address 127.0.0.1:1"
 _STRANGERS = [Visitor(**place) for name, place in PLACES.items() if name != "office"]
 
 

@@ -220,20 +220,19 @@ class Revocations:
         # Once the loss of the login is approved, the block stands in for what these ask for.
         if any(ask.requires_login or ask.is_unclear or ask.has_foreign_key for ask in case.wishes):
             return True
-        if self._cannot_be_written(case, statements):
+        if self._cannot_be_written(case, old.door, statements):
             return True
         if case.record.forgotten or any(self._tenants.namespaces.values()):
             return True
         has_closing = any(each.values.keys() & {"blocked", "rules"} for each in statements)
         return has_closing or case.own(old) != case.asks
 
-    def _cannot_be_written(self, case, statements):
+    def _cannot_be_written(self, case, door, statements):
         """Say whether only a block can do what the sources ask: privacy, no address or no path."""
         gateways = (self._tenants.gateways.get(ask.gateway) for ask in case.asks)
         has_no_path = any(gateway and not gateway.admits for gateway in gateways)
-        return has_no_path or any(
-            "private" in each.values or "whitelist" in each.salvaged for each in statements
-        )
+        is_private = any("private" in statement.values for statement in statements)
+        return has_no_path or is_private or narrowing.empties_whitelist(door, statements)
 
     def _check_backends(self, case, old, live):
         logins = [each.methods for each in self._read_present(case, live).values() if each.methods]
@@ -298,7 +297,15 @@ def _check_rules(before, after, statements):
     # Several lists may together keep everyone out.
     if len(lists) > 1:
         return
+    # A rule tests one thing, so no list can admit "the office, if it is in NL".
+    old, new = (_list_exception_kinds(rules) for rules in (before.rules, next(iter(lists), ())))
+    if old and new and len(old | new) > 1 and after.rules not in lists:
+        return
     lasting = admitted(after.but(rules=before.rules))
     lasting = lasting.intersection(*(admitted(after.but(rules=rules)) for rules in lists))
     if lost := lasting - admitted(after):
         yield "rules stop a visitor whom no list stops", f"{in_words(lost)} at {after}"
+
+
+def _list_exception_kinds(rules):
+    return {match for action, match, _ in rules if action != "DROP"}

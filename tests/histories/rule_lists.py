@@ -61,6 +61,8 @@ class RuleLists:
             held = result.held.get(full_name(host), set())
             rules = self._without_denials(host, _normal(live.door.rules))
             waits = held or case.may_be_kept(live) or not case.asks or case.record.edited
+            # The login of a route turns each `allow` of its Gateway into a `pass`.
+            waits = waits or any(ask.gateway for ask in case.asks)
             if rules not in allowed and not (waits and _is_made_of(rules, allowed)):
                 found = "a host has a list of rules that nobody has asked for", f"{sight}"
                 self._referee.report(7, host, [found])

@@ -48,6 +48,20 @@ pytestmark = pytest.mark.slow
 BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
 SSO = {"sso": "true"}
 FOUND = {
+    "the allow list of a Gateway skips no login of its route": [
+        Gateway("gates", {"rules": "- allow country DE\n- deny cidr 0.0.0.0/0\n- deny cidr ::/0"}),
+        Apply("red/a", {"whitelist-emails": "eve@example.org"}, route="routes"),
+        Up(),
+        Status(),
+    ],
+    "the whitelist of a deleted source excuses nobody once the other source has changed": [
+        Apply("red/a", {"whitelist-emails": "eve@example.org"}),
+        Apply("red/a2", {"whitelist-emails": "*@example.org"}),
+        Up(),
+        Delete("red/a2"),
+        Apply("red/a", {"sso-roles": "Ops"}),
+        Status(),
+    ],
     "the path of a deleted Ingress falls back to one with an unapplied filter": [
         Apply("red/a"),
         Apply("red/a2", port=81),

@@ -48,7 +48,8 @@ class Unapplied:
         routes = self._server.routes
         for host in sorted(self._checked):
             self._referee.met["a source of a live host has an unapplied filter"] += 1
-            if added := reach.of_strangers(routes, host) - self._allowed[host]:
+            served = {pair for pair in reach.of_strangers(routes, host) if pair[1] != reach.CLOSED}
+            if added := served - self._allowed[host]:
                 found = "a source with an unapplied filter adds to a host", f"{sorted(added)}"
                 self._referee.report(9, host, [found])
         if is_done:

@@ -268,12 +268,9 @@ class _Mover:
         for listener in (attachment.listener for attachment in attached):
             gateway = listener.gateway.source
             inherited = annotations.read(gateway.annotations, gateway.labels, gateway.namespace)
-            merged_annotations = {
-                **route_options.select_gateway_defaults(gateway),
-                **route.annotations,
-            }
-            source = replace(route, annotations=merged_annotations)
-            options = route_options.merge_route_options(source, inherited, self._settings)
+            defaults = route_options.select_gateway_defaults(gateway)
+            source = route_options.with_defaults(route, defaults)
+            options = route_options.merge_route_options(route, defaults, inherited, self._settings)
             # With this value in `pic:gateways`, requests bypass the Gateway and its filters.
             if listener.entry.target is GatewayDestination.ROUTES:
                 options = route_options.with_gateway_protections(

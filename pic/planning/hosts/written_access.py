@@ -53,9 +53,9 @@ def read_sources(
             from pic.planning.hosts.gateway import route_options  # noqa: PLC0415 - keeps the watcher small
 
             defaults = route_options.select_gateway_defaults(gateway)
-            route = replace(source, annotations={**defaults, **source.annotations})
+            route = route_options.with_defaults(source, defaults)
             together = route_options.merge_route_options(
-                route, without_accidental_sso(inherited), settings
+                source, defaults, without_accidental_sso(inherited), settings
             )
             sides = [selection.parse_options(route, settings, inherited.access), inherited]
         combined.append(Claim(entry.host, source, options=without_accidental_sso(together)))

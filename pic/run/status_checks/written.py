@@ -85,7 +85,7 @@ class WrittenAccessReader:
         written = written_access.read_sources(sources, entry, snapshot, self._settings)
         claims = written.combined
         obstacles: list[Stop] = []
-        unseen = written_access.find_unseen_annotations(entry, sources)
+        unseen = self._find_unseen_annotations(entry, sources)
         access = NO_ACCESS
         if snapshot.schema.access:
             # This also adds the version of its Secret to each credential.
@@ -121,6 +121,15 @@ class WrittenAccessReader:
             outdated=_find_outdated_credentials(access, live, self.memory),
             missed_denials=self._list_missed_denials(policy, live),
         )
+
+    def _find_unseen_annotations(
+        self, entry: HostEntry, sources: Sequence[Ingress]
+    ) -> frozenset[str]:
+        """Return what a host keeps of its deleted sources, which is nothing if others remake it."""
+        desired = self._desired_resources.get(entry.host)
+        if desired and not desired.kept and desired.namespace == entry.namespace:
+            return frozenset()
+        return written_access.find_unseen_annotations(entry, sources)
 
     def _list_unmet_signs(self, live: LiveResource) -> Sequence[Stop]:
         """Return the signs of a protection that pic does not apply, if a host is public."""

@@ -21,8 +21,8 @@ OTHER_USES = {
         "context.log.desired",
         "context.log.desired.refused_hosts",
     },
-    "run/status_checks/written.py": {"context.log.desired"},
     # They ask whether the plan repeats the live form, which the state HELD leaves open.
+    "run/status_checks/written.py": {"context.log.desired", "desired.kept"},
     "run/status_checks/kept.py": {"planned.kept"},
     "run/status_checks/records.py": {"record.kept"},
     "run/status_checks/rows.py": {"host.planned.kept"},

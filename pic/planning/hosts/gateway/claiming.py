@@ -34,6 +34,7 @@ from pic.planning.hosts.gateway.proxied import GatewayBackends
 from pic.planning.hosts.gateway.route_options import (
     merge_route_options,
     select_gateway_defaults,
+    with_defaults,
     with_gateway_protections,
 )
 from pic.planning.hosts.proxies import proxy_service
@@ -291,8 +292,8 @@ class RouteClaims:
     ) -> tuple[Ingress, IngressOptions, Mapping[str, str | None]]:
         """Return a route with its Gateway's defaults, their merged options, and the defaults."""
         inherited, asked = self._defaults.get(gateway, ({}, annotations.NO_OPTIONS))
-        route = replace(route, annotations={**inherited, **route.annotations})
-        return route, merge_route_options(route, asked, self._settings), inherited
+        options = merge_route_options(route, inherited, asked, self._settings)
+        return with_defaults(route, inherited), options, inherited
 
     def _select_annotations(
         self, source: Ingress, listener: AttachedListener

@@ -1,6 +1,6 @@
 """Combines the options of an HTTPRoute with the defaults and protections of its Gateway."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from pic.model.access_control.access import ALLOW, AccessRule
@@ -40,8 +40,16 @@ def select_gateway_defaults(gateway: Ingress) -> dict[str, str | None]:
     }
 
 
+def with_defaults(route: Ingress, defaults: Mapping[str, str | None]) -> Ingress:
+    """Return a route with the annotations that it inherits."""
+    return replace(route, annotations={**defaults, **route.annotations}) if defaults else route
+
+
 def merge_route_options(
-    route: Ingress, inherited: IngressOptions, settings: Settings
+    route: Ingress,
+    defaults: Mapping[str, str | None],
+    inherited: IngressOptions,
+    settings: Settings,
 ) -> IngressOptions:
     """Return the options of a route, combined with the options of its Gateway.
 
@@ -50,18 +58,20 @@ def merge_route_options(
     has a login of its own, the merge turns each `allow` of the other into `pass`.
 
     Args:
-        route: The route, with the Gateway's defaults among its annotations.
+        route: The route, with only its own annotations.
+        defaults: The annotations that it inherits.
         inherited: The options of the Gateway alone.
         settings: The settings of the stack.
     """
-    own = parse_options(route, settings, inherited.access)
+    own = parse_options(with_defaults(route, defaults), settings, inherited.access)
     # There is nothing to inherit.
     if inherited is annotations.NO_OPTIONS:
         return own
     asks_to_refuse = any(
         refuses_everyone(options.access.rules or ()) for options in (own, inherited)
     )
-    own = replace(own, access=replace(own.access, rules=_merge_inherited_rules(own, inherited)))
+    rules = _merge_inherited_rules(own, inherited, is_written=f"{PREFIX}rules" in route.annotations)
+    own = replace(own, access=replace(own.access, rules=rules))
     has_valid_requirement = inherited.require_login and REQUIRE_LOGIN not in inherited.unclear
     # `merge_access` takes claims, so each set of options is wrapped in a claim without a host.
     sides = [Claim("", route, options=options) for options in (own, inherited)]
@@ -91,12 +101,13 @@ def merge_route_options(
 
 
 def _merge_inherited_rules(
-    route: IngressOptions, gateway: IngressOptions
+    route: IngressOptions, gateway: IngressOptions, *, is_written: bool
 ) -> tuple[AccessRule, ...] | None:
     """Return the rules of a route, joined with its Gateway's if one of the lists only denies.
 
     A route that only adds denials inherits its Gateway's list behind them. But no `allow` of that
-    list may skip a login that the route has asked for by itself.
+    list may skip a login that the route has asked for by itself. `is_written` says whether
+    the route has rules of its own, and not just its Gateway's as a default.
     """
     own = route.access.rules
     inherited = gateway.access.rules
@@ -108,6 +119,8 @@ def _merge_inherited_rules(
     gateway_login = _make_login_policy(gateway)
     has_own_login = route_login.has_login and route_login != gateway_login
     skips_login = has_own_login and any(rule.action == ALLOW for rule in inherited)
+    if skips_login and not is_written:
+        return None
     if own and has_only_denials(own) and not skips_login:
         return tuple(dict.fromkeys((*own, *inherited)))
     return own

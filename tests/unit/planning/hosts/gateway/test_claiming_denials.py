@@ -177,3 +177,20 @@ def test_denials_wake_no_dormant_rule_even_if_a_run_breaks_off(tmp_path, fails):
 
         assert seen == {"login"}
         assert server.reach(HOST, "/", Visitor(country="RU")) == "denied"
+
+
+@pytest.mark.parametrize(
+    ("defaults", "own", "action"),
+    [
+        ({}, {"sso": "true"}, "pass"),
+        ({}, {"whitelist_emails": "a@example.org"}, "pass"),
+        ({}, {"sso": "true", "rules": ", ".join(OFFICE)}, "allow"),
+        ({}, {}, "allow"),
+        ({"sso": "true"}, {}, "allow"),
+        ({"sso": "true"}, {"sso": "true"}, "allow"),
+    ],
+)
+def test_an_inherited_allow_skips_no_login_of_the_route_itself(world, defaults, own, action):
+    rules, _ = planned(world, defaults | {"rules": ", ".join(OFFICE)}, annotated(route(), **own))
+
+    assert rules == [f"{action} cidr 10.0.0.0/8", *OFFICE[1:]]
