@@ -144,7 +144,7 @@ def _find_slip(change: _Change, source: Ingress, members: Members) -> Slip | Non
     """Return the slip in the lists of one source; None if its names get in, or are held."""
     host = change.host
     unclear = annotations.read(source.annotations, source.labels, source.namespace).unclear
-    kept_out = [f"the names in {PASSING[part]}" for part in MEMBERS if PASSING[part] in unclear]
+    kept_out = [f"any new name in {PASSING[part]}" for part in MEMBERS if PASSING[part] in unclear]
     mistyped: list[str] = []
     former_names = host.planned.former_names if host.planned else ()
     for part in (part for part in MEMBERS if part not in members.unread):

@@ -143,10 +143,9 @@ class Admissions:
         yield Excuse.REPAIRED, set().union(*(self._undone[host] for host in hosts))
         if any(part == "whitelist" and value is not None for part, value in found):
             yield Excuse.SSO_FOR_WHITELIST, {("sso", True)}
-        yield Excuse.BY_HAND, {pair for pair in found if pair[0] in case.record.edited}
-        if case.record.is_displaced:
-            # The resource returns to its name with its share link.
-            yield Excuse.BY_HAND, {("link", True)}
+        # pic makes no share link, but a renamed resource returns to its host with one.
+        by_hand = {pair for pair in found if pair[0] in case.record.edited} | {("link", True)}
+        yield Excuse.BY_HAND, by_hand
         if any(live.is_shared for live in lives):
             yield Excuse.SHARED_POLICY, found
         if held or any(map(case.may_be_kept, lives)):

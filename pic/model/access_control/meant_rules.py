@@ -42,10 +42,7 @@ def find_open_folders(rules: Rules) -> Iterator[tuple[AccessRule, AccessRule]]:
     """Yield each `deny` or `pass` that leaves a part of its folder open, with the meant rule."""
     for position, rule in enumerate(rules):
         meant = _guess_folder_rule(rule)
-        if meant is None or meant in rules:
-            continue
-        with_meant = (*rules[:position], meant, *rules[position:])
-        if not rule_proof.admits_no_more(with_meant, rules, may_have_login=True):
+        if meant and meant not in rules and rule_proof.would_tighten(rules, position, meant):
             yield rule, meant
 
 
@@ -64,21 +61,26 @@ def has_separator(rule: AccessRule) -> bool:
 
 def _insert_rule(meant: AccessRule, rules: Rules, after: AccessRule) -> Rules:
     """Return the rules with a meant one at its first safe place; unchanged if it has none."""
-    # An exception within the folder must keep its requests, so the meant rule goes below it.
-    inside = [
+    last = rule_proof.find_last_position(rules, meant)
+    above = [
         position
         for position, rule in enumerate(rules)
-        if rule.action not in (DENY, meant.action)
+        if _must_stay_above(rules, position, meant)
+        # A `pass` must not take requests from a `deny`. None of them gets below `last`.
+        or (rule.action == DENY != meant.action and position <= last)
+    ]
+    place = max([rules.index(after), *above]) + 1
+    return (*rules[:place], meant, *rules[place:]) if place <= last else rules
+
+
+def _must_stay_above(rules: Rules, position: int, meant: AccessRule) -> bool:
+    """Say whether a rule is an exception within the meant folder, which must keep its requests."""
+    rule = rules[position]
+    return (
+        rule.action not in (DENY, meant.action)
         and (rule.is_ambiguous or rule_proof.includes(meant, rule))
         and rule_proof.find_last_position(rules, rule) == position
-    ]
-    for position in range(max([rules.index(after), *inside]) + 1, len(rules) + 1):
-        trial = (*rules[:position], meant, *rules[position:])
-        if rule_proof.find_last_position(trial, meant) < position:
-            break  # No request would get to it here, or further down.
-        if rule_proof.admits_no_more(rules, trial, may_have_login=True):
-            return trial
-    return rules
+    )
 
 
 def _guess_folder_rule(rule: AccessRule) -> AccessRule | None:

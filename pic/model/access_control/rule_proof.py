@@ -46,6 +46,24 @@ def admits_no_more(old: Rules, new: Rules, *, may_have_login: bool) -> bool:
     return True
 
 
+def would_tighten(rules: Rules, position: int, added: AccessRule) -> bool:
+    """Say whether a rule, inserted at a position, may stop a request that gets further without it.
+
+    This is `admits_no_more` for that one rule, without a new proof of the whole list.
+    """
+    last = find_last_position(rules, added)
+    return any(
+        position <= decision.position <= last
+        and OPENNESS.index(decision.action) > OPENNESS.index(added.action)
+        for decision in _list_own_decisions(rules)
+    )
+
+
+@lru_cache(maxsize=1)  # `would_tighten` is asked about many rules of one list in a row
+def _list_own_decisions(rules: Rules) -> list[_Decision]:
+    return _list_decisions(rules, rules)
+
+
 def list_new_allow_rules(old: Rules, new: Rules) -> list[AccessRule]:
     """Return the `allow` rules of `new` that fit more than any of `old`. Shadowed ones are none."""
     allowed_before = list_deciding_allow_rules(old)

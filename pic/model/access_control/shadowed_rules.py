@@ -23,19 +23,10 @@ def find_shadowed_rules(rules: Rules, *, has_login: bool) -> dict[AccessRule, Ac
 
 
 def find_newly_shadowed_rules(old: Rules, new: Rules) -> dict[AccessRule, AccessRule]:
-    """Return the rules that an `allow` of `new` shadows, and that had an effect in `old`.
-
-    A rule also counts if `old` has it in another form.
-    """
+    """Return the rules that an `allow` of `new` shadows, and that `old` did not have shadowed."""
     shadowed_before = _find_rules_below_allow(old)
-    effective = [rule for rule in old if rule.action != ALLOW and rule not in shadowed_before]
-    replaced = [rule for rule in effective if rule not in new]
-    return {
-        rule: allow
-        for rule, allow in _find_rules_below_allow(new).items()
-        if rule in effective
-        or any(_covers(rule, former) or _covers(former, rule) for former in replaced)
-    }
+    shadowed = _find_rules_below_allow(new)
+    return {rule: allow for rule, allow in shadowed.items() if rule not in shadowed_before}
 
 
 def _find_rules_below_allow(rules: Rules) -> dict[AccessRule, AccessRule]:

@@ -22,6 +22,7 @@ from pic.planning.hosts.routes import Routes
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.foreign import lost_annotations
+from pic.planning.sources.keys import PREFIX
 from pic.settings.parse import ForeignProtection, Settings
 
 if TYPE_CHECKING:
@@ -193,7 +194,10 @@ def _with_sure_request(merged: MergedHost, serving: Sequence[Claim]) -> MergedHo
     for claim in serving:
         lost = claim.options.foreign_protection
         for protection in filter(lost_annotations.surely_keeps_strangers_out, lost):
-            cause = f"{claim.ingress.about.title} has {protection}, which Pangolin does not apply"
+            cause = (
+                f"{claim.ingress.about.title} has {protection}, which Pangolin does not apply. Add"
+                f' a login, or set {PREFIX}sso to "false" if the host should be public'
+            )
             return replace(merged, protection_request=ProtectionRequest(claim.ingress.about, cause))
     return merged
 

@@ -53,8 +53,8 @@ def _list_requests(
     coverage_with_login = measure_coverage(replace(rules_alone, sso=True))
     if names_login or options.protection_unreadable or not is_open(rules_alone):
         cause = (
-            f"{title} asks for a protection that pic cannot deploy yet. Correct what the other"
-            " warnings name"
+            f"{title} asks for a protection that pic cannot deploy as written. Correct what the"
+            " other warnings name"
         )
         yield ProtectionRequest(source.about, cause, coverage_with_login)
     elif options.require_login:

@@ -114,10 +114,11 @@ def _find_seeming_folders(rules: Rules) -> Iterator[RuleDoubt]:
     for rule, meant in meant_rules.find_open_folders(meant_rules.select_written_rules(rules)):
         effect = "refuse" if rule.action == DENY else "require the login for"
         added = meant if meant in rules else None
+        dot = ", and a dot is only a dot" if "." in rule.value else ""
         remedy = f"So pic adds {meant}" if added else f"To {effect} those paths, add {meant}"
         message = (
             f"{rule} does not {effect} every path below {meant.value.removesuffix('/*')}, because"
-            f" a * within a segment ends at the next slash, and a dot is only a dot. {remedy}"
+            f" a * within a segment ends at the next slash{dot}. {remedy}"
         )
         yield RuleDoubt((rule,), message, added=added)
 

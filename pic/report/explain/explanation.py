@@ -156,7 +156,7 @@ def _format_headline(explained: Explanation, steps: Sequence[LinkResult]) -> str
         return f"{host} is {fault}"
     label: str | None = explained.view.planned or ending
     if now := _describe_live_access(explained):
-        state = "is kept as it is" if explained.is_kept else "has a held change"
+        state = "is kept" if explained.is_kept else "has a held change"
         text = f"{state} (access now: {now})" if ending is Ending.HELD else f"is exposed: {now}"
         return f"{host} {text}"
     if ending is Ending.EXPOSED:
@@ -234,7 +234,7 @@ def _list_plan_entries(explained: Explanation, steps: Sequence[LinkResult]) -> I
     if text := _describe_next_deployment(explained, steps):
         yield "plan", text
     if explained.is_kept and explained.live:
-        yield "kept", "pic leaves its paths and backends as they are until the problem is solved"
+        yield "kept", "pic gives it no new backend until the problem is solved"
     for held in explained.held:
         if not is_shown(held.stop, steps):
             yield "held", f"{held.reason} ({held.verdict}). {explained.describe_approval(held)}"
