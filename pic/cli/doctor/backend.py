@@ -1,6 +1,7 @@
 """Checks the state backend: does it answer, does the passphrase work, and who holds a lock?"""
 
 import json
+import os
 import shutil
 import tempfile
 from collections.abc import Iterator
@@ -98,13 +99,26 @@ def _check_backend(context: DoctorContext, stack: str | None) -> Iterator[Findin
     stacks = as_list(json.loads(result.stdout), "stacks")
     names = {shorten_stack_name(as_str(as_map(entry, "stack").get("name"))) for entry in stacks}
     url = location.format_url(_parse_backend_url(identity))
-    if stack and shorten_stack_name(stack) not in names:
+    if folder := _find_unwritable_folder(_parse_backend_url(identity), context.root):
+        remedy = "make it writable, because each deployment puts a lock and its state there"
+        yield make_failure("backend", f"pic cannot write to the folder {folder}", remedy)
+    elif stack and shorten_stack_name(stack) not in names:
         advice = f"{wording.name_deployer()} creates the stack, or run pulumi stack init {stack}"
         if wording.get_renderer().is_scheduled:
             advice = f"{wording.name_deployer()} keeps its own state in the cluster"
         yield make_pass("backend", f"{url} has no stack {stack} yet", advice)
     else:
         yield make_pass("backend", url)
+
+
+def _find_unwritable_folder(url: str, root: Path) -> Path | None:
+    """Return the folder of a `file://` backend that stops a deployment; None if there is none."""
+    store = stores.make_folder_store(url, root)
+    if store is None:
+        return None
+    below = (Path(folder) for folder, _, _ in os.walk(store.root))
+    folders = below if store.root.is_dir() else filter(Path.is_dir, [store.root.parent])
+    return next((folder for folder in folders if not os.access(folder, os.W_OK)), None)
 
 
 def _check_state(context: DoctorContext, stack: str, settings: Settings) -> Iterator[Finding]:

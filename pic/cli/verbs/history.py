@@ -136,6 +136,11 @@ def read_history(
     url = location.find_backend_url(Path.cwd(), environment)
     reading = backend.read(url, PROJECT, stack.rpartition("/")[2], last)
     said = [*reading.remarks, *remarks]
+    if wording.get_renderer().is_scheduled:
+        said.append(
+            "the runs of the scheduled job are missing here, because that job keeps a state of its"
+            " own. Its logs say what it has changed"
+        )
     known = past.build_history(
         reading.deployments, reading.happenings, register, said, reading.unmade
     )

@@ -297,7 +297,9 @@ def parse_options(
     # The remark skips the lost protections on the source itself, which get a warning later. `on` is
     # set only for a protection on another object.
     problem = lost_annotations.make_no_effect_remark(
-        foreign, [protection.key for protection in lost_protections if not protection.on]
+        foreign,
+        [protection.key for protection in lost_protections if not protection.on],
+        ingress.annotations,
     )
     problems = (
         *options.problems,

@@ -1,5 +1,6 @@
 """Finds and describes the protections and features of other controllers that a source loses."""
 
+import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
@@ -45,6 +46,7 @@ _INTERNAL = "its load balancer is off the internet unless {} says otherwise"
 
 
 _SSO = f"{PREFIX}sso"
+_OWN_KEY = re.compile(rf"{re.escape(PREFIX)}(?!sso\b)[a-z-]+")
 FOR_PORTS = (
     f"pic cannot limit who connects to a port. Take the port off the list, or set {_SSO} to false"
     " on the Service if everyone may connect"
@@ -235,13 +237,14 @@ def make_unprotected_warning(
 
 
 def make_no_effect_remark(
-    foreign: Sequence[ForeignAnnotation], reported: Sequence[str]
+    foreign: Sequence[ForeignAnnotation], reported: Sequence[str], written: Collection[str]
 ) -> Problem | None:
     """Return one remark that lists the foreign annotations that pic ignores; None without any.
 
     Args:
         foreign: The source's annotations of other controllers.
         reported: The keys to leave out, because they get a warning of their own.
+        written: All keys of the source. An annotation whose replacement is among them is no loss.
     """
     lost = [
         annotation
@@ -250,6 +253,7 @@ def make_no_effect_remark(
         and annotation.key not in reported
         # An unknown tool may well go on reading its key.
         and annotation.controller is not UNKNOWN_TOOL
+        and not _is_replaced(annotation, written)
     ]
     if not lost:
         return None
@@ -258,6 +262,12 @@ def make_no_effect_remark(
     if len(others) == len(lost):
         return problem
     return replace(problem, without_doubts=_format_losses(others))
+
+
+def _is_replaced(annotation: ForeignAnnotation, written: Collection[str]) -> bool:
+    """Say whether a source has the annotation of pic that the advice on a lost feature names."""
+    advised = _OWN_KEY.findall(annotation.row.plain_advice)
+    return annotation.effect is AnnotationEffect.LOST and any(key in written for key in advised[:1])
 
 
 def describe_losses(

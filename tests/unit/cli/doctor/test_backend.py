@@ -12,7 +12,7 @@ from pic.backend import processes, stores
 from pic.cli.doctor import backend
 from pic.cli.doctor.project import CheckedStack
 from pic.core import private_folder
-from pic.report.findings import Finding, make_pass
+from pic.report.findings import CheckStatus, Finding, make_pass
 from pic.settings.stack_file import StackFile
 from tests.support.doctor_contexts import HOST, FakeCheckout
 from tests.support.doctor_findings import fails, passes, skips
@@ -271,3 +271,15 @@ def test_an_empty_passphrase_is_advised_if_it_works(checkout: FakeCheckout, give
     )
 
     assert ("export PULUMI_CONFIG_PASSPHRASE=" in passphrase.message) is (not given)
+
+
+@pytest.mark.parametrize("below", ["", ".pulumi/locks"])
+def test_a_state_folder_that_cannot_be_written_is_a_failure(checkout, below, monkeypatch):
+    folder = checkout.root / "state" / below
+    folder.mkdir(parents=True, exist_ok=True)
+    # Permissions would not stop root, who runs the tests in some containers.
+    monkeypatch.setattr(os, "access", lambda path, mode: (path, mode) != (folder, os.W_OK))
+
+    place = findings(checkout)[0]
+
+    assert (place.result, str(folder) in place.message) == (CheckStatus.FAIL, True)

@@ -1,5 +1,7 @@
 """Tests what is said about the annotations of other controllers."""
 
+import pytest
+
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.planning.sources.annotations import MOST_KEYS, NO_OPTIONS, IngressOptions
 from pic.planning.sources.foreign.foreign_annotations import read
@@ -56,7 +58,7 @@ def test_one_remark_says_what_happens_here_in_place_of_each_annotation() -> None
         f"{NGINX}use-regex": "true",
     }
 
-    problem = make_no_effect_remark(read(values), [])
+    problem = make_no_effect_remark(read(values), [], values)
 
     assert problem == Problem(Reason.FOREIGN_ANNOTATION, problem.message)
     assert says(
@@ -69,15 +71,31 @@ def test_one_remark_says_what_happens_here_in_place_of_each_annotation() -> None
 def test_what_has_a_warning_or_no_consequence_needs_no_remark() -> None:
     values = {f"{NGINX}auth-url": "x", f"{NGINX}ssl-redirect": "true"}
 
-    assert make_no_effect_remark(read(values), [f"{NGINX}auth-url"]) is None
+    assert make_no_effect_remark(read(values), [f"{NGINX}auth-url"], values) is None
 
 
 def test_a_remark_names_a_bounded_number_of_annotations() -> None:
     values: dict[str, str | None] = {
         f"{NGINX}new-{number:02}": "x" for number in range(MOST_KEYS + 2)
     }
-    problem = make_no_effect_remark(read(values), [])
+    problem = make_no_effect_remark(read(values), [], values)
 
     assert problem is not None
     assert says(problem.message, "new-09", 2)
     assert "new-10" not in problem.message
+
+
+@pytest.mark.parametrize(
+    ("foreign", "own"),
+    [
+        ({"backend-protocol": "HTTPS"}, "backend-scheme"),
+        ({"rewrite-target": "/"}, "rewrite-path"),
+        ({"upstream-vhost": "app.internal"}, "host-header"),
+        ({"affinity": "cookie"}, "sticky-session"),
+    ],
+)
+def test_no_remark_advises_an_annotation_that_is_set(foreign, own):
+    found = read({NGINX + key: value for key, value in foreign.items()})
+
+    assert f"pangolin.ingress.k8s.io/{own}" in make_no_effect_remark(found, [], ()).message
+    assert make_no_effect_remark(found, [], [f"pangolin.ingress.k8s.io/{own}"]) is None
