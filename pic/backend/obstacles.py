@@ -57,7 +57,8 @@ _UNREADABLE = "failed to load checkpoint"
 # The error messages of the decoders of a plain and of a compressed file.
 _NOT_WHOLE = re.compile(r"json|\bEOF\b|invalid (character|header|input)|gzip:", re.IGNORECASE)
 _UNWRITABLE = re.compile(
-    r"blob \(key .*\): (.*: (?:permission denied|read-only file system|no space left on device))"
+    r"(?:blob \(key .*\): |\d\) (?=.*/\.pulumi/locks/))"
+    r"(.*: (?:permission denied|read-only file system|no space left on device))"
 )
 KEY_VARIABLES = "PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE"
 

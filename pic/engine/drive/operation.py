@@ -79,8 +79,19 @@ class Runner:
             record.discard()
         elif operation == "preview":
             outcome.note_preview_failures()
-        self._check_outcome(operation, outcome, "\n".join(errors).strip())
+        with self._attach_steps(operation, outcome):
+            self._check_outcome(outcome, "\n".join(errors).strip())
         return outcome
+
+    @contextlib.contextmanager
+    def _attach_steps(self, operation: str, outcome: Outcome) -> Iterator[None]:
+        """Let the error of a failed deployment carry its steps, so that the user learns of them."""
+        try:
+            yield
+        except EngineError as error:
+            if operation == "up" and outcome.steps and self.engine.command.code != 0:
+                raise AbortedError(str(error), outcome) from error
+            raise
 
     def _begin_record(self, operation: str) -> Recording:
         if operation == "preview":  # it takes no lock
@@ -100,7 +111,7 @@ class Runner:
         ) as path:
             yield {**self.engine.environment, "KUBECONFIG": str(path)}
 
-    def _check_outcome(self, operation: str, outcome: Outcome, stderr: str) -> None:
+    def _check_outcome(self, outcome: Outcome, stderr: str) -> None:
         self.engine.check_interrupted()
         if self.engine.command.code == 0 and not outcome.is_understood:
             raise EngineError(
@@ -129,10 +140,7 @@ class Runner:
                 f" pulumi-kubernetes. Run pulumi plugin install resource kubernetes {missing[1]},"
                 " or install that package in a version that pulumi plugin ls shows"
             )
-        errors = errors.removeprefix("error: ")
-        if operation == "up" and outcome.steps:
-            raise AbortedError(errors, outcome)
-        raise EngineError(errors)
+        raise EngineError(errors.removeprefix("error: "))
 
     def _make_locked_error(self, owners: Sequence[locks.Lock]) -> LockedError:
         message = _describe_locks(self.engine.stack, owners, self.engine.make_lock_judge())

@@ -165,6 +165,13 @@ def test_a_lost_folder_of_the_state_has_a_next_step():
     assert "mkdir state" in obstacles.diagnose_complaint("prod", complaint)[1]
 
 
+def test_a_lock_that_cannot_be_written_is_explained():
+    cause = "write /state/.pulumi/locks/organization/pic/prod/1.json.attrs: no space left on device"
+    complaint = f"2 errors occurred:\n    1) {cause}\n    2) Unknown"
+
+    assert obstacles.diagnose_complaint("prod", complaint)[0].endswith(f"({cause})")
+
+
 def test_a_state_that_cannot_be_written_is_explained() -> None:
     complaint = (
         'write ".pulumi/meta.yaml": blob (key ".pulumi/meta.yaml") (code=Unknown): mkdir'
