@@ -37,7 +37,7 @@ inputs:
     description: Digests with commas, or "reviewed" for the labels and comments of merged pull requests.
     default: ""
   check-protection:
-    description: Whether up fails if a protection is not in force after its run, or a host is blocked by mistake.
+    description: Whether up reads every host in full, and not only who gets into the protected ones.
     default: "false"
   cache:
     description: Whether to keep the downloaded packages between runs.

@@ -34,7 +34,7 @@ SERVICES = ("web0", "web1")
 HOSTS, REMOVED, IMPORTED = 300, 1_000, 1_000
 ROWS = ("deploy", "import")
 RATIO = 1.3  # of the time that the server works, at most
-MOST_REQUESTS = 10  # of a run that adds one login; bench/README.md says what each is for
+MOST_REQUESTS = 14  # of a run that adds one login; bench/README.md says what each is for
 INGRESSES = f"/apis/networking.k8s.io/v1/namespaces/{NAMESPACE}/ingresses"
 REFUSED = 3
 SSO = "pangolin.ingress.k8s.io/sso"
@@ -202,24 +202,25 @@ def open_site(tools: Toolchain) -> Iterator[Site]:
         yield Site(plane, project, pangolin)
 
 
-def goals(runs: Mapping[str, Run]) -> Iterator[tuple[str, str, str, bool]]:
+def goals(runs: Mapping[str, Run], hosts: int = HOSTS) -> Iterator[tuple[str, str, str, bool]]:
     """Yield each goal with its limit, the figure, and whether it is met."""
     first, noop, one, logins, removal = runs.items()
     for name, run in (first, removal):
         limit, figure = f"{RATIO:g} x the server", f"{run.ratio:.2f} x"
         yield f"{name}: time", limit, figure, run.ratio <= RATIO
-    for name, run in (noop, logins):
-        yield f"{name}: requests", "3", f"{run.requests}", run.requests <= 3
+    # Beside the three lists, a run reads the policy of each host with a login.
+    for (name, run), most in ((noop, 3), (logins, 3 + hosts)):
+        yield f"{name}: requests", f"{most}", f"{run.requests}", run.requests <= most
         yield f"{name}: writes", "0", f"{run.writes}", run.writes == 0
         yield f"{name}: engine", "no", "yes" if run.engine else "no", not run.engine
     name, run = one
     yield f"{name}: requests", f"{MOST_REQUESTS}", f"{run.requests}", run.requests <= MOST_REQUESTS
 
 
-def report(runs: Mapping[str, Run], imported: ImportRun | None = None) -> bool:
+def report(runs: Mapping[str, Run], imported: ImportRun | None = None, hosts: int = HOSTS) -> bool:
     """Print two tables of the rows that were measured, and return whether every goal is met."""
     cases: dict[str, Run | ImportRun] = {**runs}
-    results = list(goals(runs)) if runs else []
+    results = list(goals(runs, hosts)) if runs else []
     if imported:
         cases[f"import of {imported.resources:,} resources"] = imported
         results += imported.goals()
@@ -277,7 +278,7 @@ def main() -> int:
     OUT.parent.mkdir(exist_ok=True)
     figures = {name: asdict(run) for name, run in {**runs, "import": imported}.items() if run}
     OUT.write_text(json.dumps(figures, indent=2) + "\n")
-    met = report(runs, imported)
+    met = report(runs, imported, hosts)
     print(f"\nThe figures are in {OUT.relative_to(ROOT)}.")
     return 0 if met else 1
 

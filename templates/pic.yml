@@ -50,7 +50,7 @@ spec:
       description: Digests with commas, or "reviewed" for the labels and comments of merged requests.
       default: reviewed
     check-protection:
-      description: Whether up fails if a protection is not in force after its run, or a host is blocked by mistake.
+      description: Whether up reads every host in full, and not only who gets into the protected ones.
       default: "false"
       options: ["true", "false"]
     cache:

@@ -110,9 +110,7 @@ class Pangolin:
         self.domain_id = self.store.domain(ORG, "example.com")
         self.site_id = self.store.site(ORG, "Home")
         self.allow(self.key, ORG)
-        setup = (self.version, self.dashboard, self.licensed, self.postgres, self.raw)
-        is_enterprise = self.enterprise or self.licensed
-        self._api = Api(Installation(self.store, *setup, is_enterprise, self._note_gap))
+        self._apis: dict[Version, Api] = {}
         self._gaps: list[tuple[Route, ...]] = []
         self._faults = Faults()
         self._change = RLock()
@@ -124,6 +122,20 @@ class Pangolin:
         self.busy = 0.0
         self.deaths: list[str] = []
         self.log: list[LogEntry] = []
+
+    @property
+    def _api(self) -> Api:
+        """The API of the present `version`, so that the API and the proxy never disagree on it."""
+        if self.version not in self._apis:
+            setup = (self.version, self.dashboard, self.licensed, self.postgres, self.raw)
+            is_enterprise = self.enterprise or self.licensed
+            installation = Installation(self.store, *setup, is_enterprise, self._note_gap)
+            self._apis[self.version] = Api(installation)
+        return self._apis[self.version]
+
+    @_api.setter
+    def _api(self, api: Api) -> None:
+        self._apis[self.version] = api
 
     def __enter__(self) -> Self:
         self._work = WorkDir()

@@ -18,7 +18,7 @@ from pic.core.clock import Clock
 from pic.core.errors import ClusterError, RefusedError, SettingsError, TargetError
 from pic.core.json_values import Raw
 from pic.engine.drive import migration, private_kubeconfig
-from pic.engine.prepare import repair, unread, unread_register
+from pic.engine.prepare import unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from pic.model.names import DNS_REGISTER, HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ref
@@ -107,13 +107,6 @@ class ComponentReader:
         _refuse_unread_targets(context.unread_targets)
         for message in describe_unused_sources(request.objects, final.requested):
             self.warn(message)
-        if untracked := repair.Untracked.from_changes(
-            context.changes, final.state, context.settings
-        ):
-            self.warn(
-                f"the state does not have {', '.join(untracked.hosts)}, which nothing asks for."
-                " This run imports it, and the next pulumi up deletes it"
-            )
         # An acknowledgement is for one run, and would make the verbs hide held changes.
         published = {key: value for key, value in values.items() if key != "acknowledge"}
         return final, replace(record, settings=published)

@@ -61,7 +61,9 @@ class Outside:
         # The package knows only the folder of the program, which `main` can set to another one.
         if not find_project_file(root) or project_file.asks_for_refresh(root):
             return ReadMode.REFRESH
-        return ReadMode.REFRESH if selection.may_refresh(argv, self.environment) else ReadMode.PLAN
+        return (
+            ReadMode.REFRESH if selection.may_refresh(argv, self.environment) else ReadMode.ACCESS
+        )
 
 
 @dataclass

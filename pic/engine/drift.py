@@ -12,10 +12,10 @@ from pic.core.text import make_visible
 from pic.engine.outcome.events import find_target_name, load_urn_target
 from pic.engine.prepare import repair
 from pic.model import field_paths
-from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.access import CREDENTIALS, Access
 from pic.model.access_control.secrets import Stamp
 from pic.model.host_kinds import OF_OPERATOR, HostKind
-from pic.model.plan import Family, FieldChange, LiveRecord, LiveResource
+from pic.model.plan import Family, FieldChange, LiveRecord, LiveResource, Resource
 from pic.model.problems import HostProblem
 from pic.model.published import DetailLevel, Published
 from pic.model.resource_id import ResourceId
@@ -215,6 +215,9 @@ def _compare_declared_objects(
             yield DriftedObject(host, resource.key, DriftKind.GOING)
         else:
             declared = load_urn_target(resource.urn).decode(host, resource, published)
+            entry = memory.register.hosts.get(live.host)
+            if entry and live.is_observed and entry.managed_access.roles is not None:
+                declared = _with_member_lists(declared)
             overwritten = by_hand.get(host, ())
             fields = list(live.find_differences(declared))
             fields += (
@@ -225,7 +228,6 @@ def _compare_declared_objects(
                 )
                 for credential in overwritten
             )
-            entry = memory.register.hosts.get(live.host)
             requires_login = entry is not None and entry.requires_login
             expectations = [
                 ExpectedAccess(
@@ -237,6 +239,12 @@ def _compare_declared_objects(
             changed = DriftedObject(host, resource.key, DriftKind.CHANGED, tuple(fields))
             if (checked := _with_gaps(changed, live, expectations)).fields:
                 yield checked
+
+
+def _with_member_lists(declared: Resource) -> Resource:
+    """Return a host with its empty lists of roles and users, which only the register shows."""
+    access = declared.spec.access.with_defaults(Access(roles=(), users=()))
+    return replace(declared, spec=replace(declared.spec, access=access))
 
 
 def _read_register(live: LiveResource, memory: Memory) -> Iterator[ExpectedAccess]:

@@ -276,9 +276,11 @@ class Detail:
 
 
 class DetailLevel(IntEnum):
-    """How much pic reads of one resource. Each level includes the levels before it.
+    """How much pic reads of one resource. Each level includes those before it, but for POLICY.
 
     LIST: Its row in the list of resources.
+    POLICY: Its rules, its whitelist and the members that pic sets, and its block if pic sets rules.
+        Of the higher levels, only SETTINGS and WHOLE include these members.
     RULES: Its block and its rules.
     PROTECTION: Its whitelist too, and so all that keeps visitors out.
     SETTINGS: All that pic sets, such as the paths.
@@ -286,10 +288,11 @@ class DetailLevel(IntEnum):
     """
 
     LIST = 0
-    RULES = 1
-    PROTECTION = 2
-    SETTINGS = 3
-    WHOLE = 4
+    POLICY = 1
+    RULES = 2
+    PROTECTION = 3
+    SETTINGS = 4
+    WHOLE = 5
 
 
 @dataclass(frozen=True, slots=True)
@@ -297,12 +300,17 @@ class Question:
     """A request to read one resource at a level of detail.
 
     Attributes:
-        managed: The parts of access as code that pic sets. They are read from level SETTINGS on.
+        managed: The parts of access as code that pic sets. Only some levels read them.
     """
 
     row: PublicResource
     level: DetailLevel
     managed: Access = NO_ACCESS
+
+    @property
+    def has_managed_parts(self) -> bool:
+        """Whether its level reads the lists in `managed`."""
+        return self.level is DetailLevel.POLICY or self.level >= DetailLevel.SETTINGS
 
 
 @dataclass(frozen=True, slots=True)
@@ -331,7 +339,9 @@ class HostReading:
         asked = self.question
         if asked.level < question.level or asked.row != question.row:
             return False
-        if question.level >= DetailLevel.SETTINGS and asked.managed != question.managed:
+        if question.has_managed_parts and not (
+            asked.has_managed_parts and asked.managed == question.managed
+        ):
             return False
         if self.is_final:
             return True

@@ -67,13 +67,6 @@ def _advise_setting_stack_id() -> str:
     )
 
 
-def _advise_deleting_orphan() -> str:
-    """Return the advice on how to delete an object of pic that Pulumi's state lacks."""
-    if wording.is_component():
-        return "Delete the object with kubectl."
-    return f"{wording.format_sentence(Deploy())}, which removes it. A plain pulumi up does not."
-
-
 class Reason(StrEnum):
     """The reason of a notice, which is also the reason of its Event.
 
@@ -465,8 +458,8 @@ class Reason(StrEnum):
     )
     MISTYPED_ROLES = _declare_warning(
         "MistypedRoles",
-        "An item of sso-roles consists of existing roles, but lacks a comma or has the wrong case.",
-        "Correct the list. Until then, the status and the check of protections fail.",
+        "sso-roles names a role that Pangolin does not have, or lacks a comma.",
+        "Correct the list, or create the role. Until then, each run fails.",
     )
     NAMESPACE_ASSUMED = _declare_normal(
         "NamespaceAssumed",
@@ -982,5 +975,5 @@ class Reason(StrEnum):
         "A host or a DNS record that pic created still exists, although no Ingress asks for it any"
         " more, and Pulumi's state does not have it. The state may be new, or a run may have ended"
         " before it saved the state.",
-        _advise_deleting_orphan,
+        "Deploy once more. This run has imported it, so the next one deletes it.",
     )

@@ -332,6 +332,19 @@ class HostEntry(HostOrPort):
         return {**self.former_sources, **self.annotations}
 
     @property
+    def managed_access(self) -> Access:
+        """`access` with both the roles and the users, if the host admits only named members.
+
+        `access` has no empty lists, so only the annotations show a host for administrators alone.
+        """
+        access = self.access
+        if self.sso and access.roles is None and access.users is None:
+            recorded = self.recorded_sources.values()
+            if not all(map(formats.MEMBER_ANNOTATIONS.isdisjoint, recorded)):
+                return replace(access, roles=(), users=())
+        return access.with_both_member_lists()
+
+    @property
     def source_hashes(self) -> set[str]:
         """The hashes of the sources known to have asked for the host, also behind a proxy."""
         return {*self.recorded_sources, *(self.proxy.sources if self.proxy else ())}

@@ -42,6 +42,11 @@ class Writes:
     credential_ids: Mapping[ResourceId, Mapping[str, int]] = field(default_factory=dict)
     is_stored: bool = True
 
+    @property
+    def has_unconfirmed(self) -> bool:
+        """Whether any write is unconfirmed. Even a run that deploys nothing may confirm it."""
+        return self.is_all or bool(self.unconfirmed)
+
     def with_failed(self, names: Iterable[str]) -> "Writes":
         """Return a copy in which the hosts of failed changes count as unconfirmed too.
 

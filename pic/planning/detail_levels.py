@@ -24,7 +24,8 @@ from pic.planning.ownership.owner_kinds import USABLE
 class ReadMode(Enum):
     """The purpose for which a run reads the live hosts. It sets their lowest detail level.
 
-    PLAN: To deploy or to review a change.
+    PLAN: To plan, without a look at who gets in. The watcher leaves that to its audit.
+    ACCESS: To deploy or to review a change, and to see who gets into each protected host.
     WATCH: To see whether a run is due. The deep read of `pic:deepReadHours` is left to that run.
     DECLARE: To declare the hosts under `pulumi refresh`, which deploys nothing, and in which the
         provider reads each host.
@@ -35,15 +36,22 @@ class ReadMode(Enum):
     """
 
     PLAN = auto()
+    ACCESS = auto()
     WATCH = auto()
     DECLARE = auto()
     REFRESH = auto()
     COMPARE = auto()
     REPORT = auto()
 
+    @property
+    def sees_access(self) -> bool:
+        """Whether it reads enough for the check of protections."""
+        return self not in (ReadMode.PLAN, ReadMode.WATCH, ReadMode.DECLARE)
+
 
 _MINIMUM_LEVEL = {
     ReadMode.PLAN: DetailLevel.LIST,
+    ReadMode.ACCESS: DetailLevel.LIST,
     ReadMode.WATCH: DetailLevel.LIST,
     ReadMode.DECLARE: DetailLevel.LIST,
     ReadMode.REFRESH: DetailLevel.SETTINGS,
@@ -54,10 +62,16 @@ _MINIMUM_LEVEL = {
 
 @dataclass(frozen=True, slots=True)
 class ReadOptions:
-    """How much a run reads: a mode for all hosts, and higher detail levels for single resources."""
+    """How much a run reads: a mode for all hosts, and higher detail levels for single resources.
+
+    Attributes:
+        settled: The resources that the run's own preview has read in full, and found as planned.
+            The mode does not apply to them.
+    """
 
     mode: ReadMode = ReadMode.PLAN
     resources: Mapping[ResourceId, DetailLevel] = field(default_factory=dict)
+    settled: frozenset[ResourceId] = frozenset()
 
 
 def choose_details_to_read(
@@ -76,14 +90,14 @@ def choose_details_to_read(
     rows = {row.id: row for row in listed.resources}
     hosts = _PlannedHosts(plan, memory)
     questions = []
-    for live in snapshot.live:
-        if live.pangolin_id not in rows:
-            continue
+    for live in (live for live in snapshot.live if live.pangolin_id in rows):
         level = read_options.resources.get(live.pangolin_id, DetailLevel.LIST)
         # The resource is ours, or this run takes it over.
         if memory.classify_owner(live) in USABLE:
-            level = max(level, minimum, hosts.choose_detail_level(live))
-        elif read_options.mode is ReadMode.REPORT and may_concern_stack(live, memory):
+            level = max(level, hosts.choose_detail_level(live))
+            if live.pangolin_id not in read_options.settled:
+                level = _raise_level_for_mode(max(level, minimum), read_options.mode, live, plan)
+        elif read_options.mode.sees_access and may_concern_stack(live, memory):
             level = DetailLevel.WHOLE
         # The lower levels read only protection. The list shows all of it for a port or a private
         # host, and a run that only declares hosts need not confirm it.
@@ -95,6 +109,21 @@ def choose_details_to_read(
                 Question(rows[live.pangolin_id], level, hosts.compute_managed_access(live))
             )
     return questions
+
+
+def _raise_level_for_mode(
+    level: DetailLevel, mode: ReadMode, live: LiveResource, plan: Plan
+) -> DetailLevel:
+    """Return the cheapest level that includes `level`, and in the mode ACCESS shows who gets in."""
+    if mode is not ReadMode.ACCESS or level > DetailLevel.RULES:
+        return level
+    policy = live.policy
+    if policy.blocked or not (policy.has_login or policy.rules):
+        return level
+    # A private resource has no policy, and POLICY may leave out the block of a first name.
+    if policy.private or live.host in plan.first_names:
+        return DetailLevel.SETTINGS
+    return DetailLevel.POLICY
 
 
 def _choose_minimum_level(mode: ReadMode, *, is_deep_read_due: bool) -> DetailLevel:
@@ -122,10 +151,6 @@ class _PlannedHosts:
 
     def choose_detail_level(self, live: LiveResource) -> DetailLevel:
         """Return the detail level at which to read a live resource, so that the plan is right.
-
-        From least to most, the levels are LIST (only the row in Pangolin's list), RULES (block and
-        rules), PROTECTION (the whitelist too), SETTINGS (all that pic sets) and WHOLE (every way
-        in).
 
         A digest hashes what pic has read, so an approval must not make pic read more. Therefore the
         level depends on whether a host has a change, and not on whether the plan holds it.
@@ -170,7 +195,7 @@ class _PlannedHosts:
         """Return the access settings of a host that pic has set, plans, or holds for approval."""
         parts = NO_ACCESS
         if entry := self._memory.register.hosts.get(live.host):
-            parts = entry.access
+            parts = entry.managed_access
         if planned := self._resources.get(live.host):
             parts = planned.spec.access.with_defaults(parts)
         # `asked` has the values of a held change, also of a take-over that the plan leaves out.

@@ -2,7 +2,7 @@
 
 That is what a slip looks like: a rename to a host that pic refuses, a mistyped class, or a mistyped
 name in a list (`member_losses`). The removal is not held, because nothing may delay it. So every
-report says it on its own, and `--check-protection` fails for the run that makes it.
+report says it on its own, and the run that makes it fails.
 """
 
 from collections import defaultdict

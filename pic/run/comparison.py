@@ -1,18 +1,20 @@
 """Compares the cluster with and without the files of a branch, and builds the review of it."""
 
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 
 from pic.model.files import Change, FilesRead, Unrendered
 from pic.model.notices import Notice
-from pic.model.plan import OutsideExposure
+from pic.model.plan import OutsideExposure, Plan
 from pic.planning.decision_log import DecisionLog, FullDecisionLog
 from pic.planning.guard import refusals as guard
 from pic.planning.guard.withdrawal import is_withdrawn_by_one_source
 from pic.planning.sources import unknown_class
 from pic.planning.sources.files import make_unreviewed_warning
+from pic.report.layout.blocks import Block
 from pic.report.plans import review as reviews
 from pic.report.plans.review import Review, StackRef
-from pic.run import explanation_inputs, readers, stack_config
+from pic.run import explanation_inputs, protection_findings, readers, stack_config
 from pic.run.guessed_namespaces import find_hidden_changes
 from pic.run.run_context import RunContext, gather_context
 from pic.run.sources import Sources
@@ -29,6 +31,7 @@ class Comparison:
             None if there is no branch, and then the review shows all notices.
         outside: The PangolinResources that the branch itself adds, changes or removes.
         hidden: The changes whose effect a guessed namespace or an unread default class may hide.
+        findings: As in `Review`, like `outages`.
     """
 
     stack: str
@@ -36,6 +39,8 @@ class Comparison:
     notices_before: frozenset[Notice] | None = None
     outside: tuple[OutsideExposure, ...] = ()
     hidden: tuple[Unrendered, ...] = ()
+    findings: Sequence[Block] = ()
+    outages: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
     def with_context(self, context: RunContext) -> "Comparison":
         """Return the comparison with a newly planned context; `self` if the changes are equal.
@@ -45,6 +50,13 @@ class Comparison:
         # `notices_before` is None if there is no branch.
         context = _prepare_for_review(context, has_branch=self.notices_before is not None)
         return self if context.changes == self.context.changes else replace(self, context=context)
+
+    def with_outages(self, base_plans: Iterable[Plan]) -> "Comparison":
+        """Return the comparison with the hosts that only the branch blocks by mistake."""
+        outages = protection_findings.find_new_outages(self.context, base_plans)
+        blocks = protection_findings.build_outage_blocks(outages)
+        findings = tuple(dict.fromkeys((*self.findings, *blocks)))
+        return replace(self, findings=findings, outages=outages)
 
     @property
     def review(self) -> Review:
@@ -62,7 +74,12 @@ class Comparison:
         )
         # Make the review name hosts and tunnels as the stack's target does.
         review = reviews.with_host_kind(review, settings)
-        review = replace(review, explainer=explanation_inputs.build_explainer(self.context))
+        review = replace(
+            review,
+            explainer=explanation_inputs.build_explainer(self.context),
+            findings=self.findings,
+            outages=self.outages,
+        )
         # Without a branch, all notices are shown.
         if self.notices_before is None:
             return review
@@ -87,15 +104,25 @@ def compare_branch(stack: str, config: StackConfig, sources: Sources) -> Compari
     context = gather_context(config, with_branch, FullDecisionLog)
     # `before` has the objects without the branch, and is empty if there is no branch.
     context = _prepare_for_review(context, has_branch=bool(proposal.before))
+    findings = _predict_findings(context, sources)
     if not proposal.before:
-        return Comparison(stack, context)
+        return Comparison(stack, context, findings=findings)
+    base_plans = []
     notices = set(config.remarks)
     files = context.snapshot.files or FilesRead()
     # Only a full log says what became of each source.
     log = FullDecisionLog if files.guessed else DecisionLog
+    # The plans without the branch need no host to be read again.
+    readings = context.snapshot.published.readings if context.snapshot.published else {}
+    reused = replace(with_branch, detail_reader=replace(with_branch.detail_reader, recent=readings))
     for raw in proposal.before:
         before = readers.assemble_snapshot(raw)
-        base = gather_context(config, replace(with_branch, snapshot=before), log).plan
+        base_context = gather_context(config, replace(reused, snapshot=before), log)
+        base = base_context.plan
+        base_plans.append(base)
+        if findings:
+            known = _predict_findings(base_context, sources)
+            findings = [finding for finding in findings if finding not in known]
         notices.update(base.notices)
     # The last plan is that of the target branch, if its files are known.
     hidden = list(find_hidden_changes(files, context, base))
@@ -105,7 +132,15 @@ def compare_branch(stack: str, config: StackConfig, sources: Sources) -> Compari
     ).items():
         if about not in listed:
             hidden.append(Unrendered(about, files.changed.get(about, Change.UNKNOWN), why=why))
-    return Comparison(stack, context, frozenset(notices), proposal.outside, tuple(hidden))
+    comparison = Comparison(
+        stack, context, frozenset(notices), proposal.outside, tuple(hidden), findings
+    )
+    return comparison.with_outages(base_plans)
+
+
+def _predict_findings(context: RunContext, sources: Sources) -> list[Block]:
+    """Return the findings after a deployment. A snapshot file does not show who gets in."""
+    return [] if sources.snapshot else protection_findings.predict_findings(context)
 
 
 def _prepare_for_review(context: RunContext, *, has_branch: bool) -> RunContext:

@@ -4,7 +4,6 @@ Every verb that plans calls `gather_context`. So a review, a deployment and the 
 the same plan for the same cluster.
 """
 
-from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
@@ -19,11 +18,9 @@ from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.register import StateMemory
 from pic.model.resource_id import ResourceId
 from pic.model.snapshot import Snapshot
-from pic.planning import block_claims
-from pic.planning.block_texts import BLOCKING_REASONS
 from pic.planning.changes import Changes
 from pic.planning.decision_log import DecisionLog
-from pic.planning.detail_levels import ReadOptions
+from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.doubts import select_doubts
 from pic.planning.host_statuses import count_refused_hosts
 from pic.planning.hosts import api_host
@@ -90,29 +87,6 @@ class RunContext:
         serving += self.plan.resources
         wanted = {resource.host for resource in self.log.desired.resources if _is_up(resource)}
         return wanted - {resource.host for resource in serving if _is_up(resource)}
-
-    @property
-    def unrequested_blocks(self) -> dict[str, list[str]]:
-        """The mistakes of each host that is blocked, although no source asks for that.
-
-        A host with a held change is left out, because the hold tells what to do. So is a host
-        without a known mistake, whose source may be unreadable, and may ask for the block.
-        """
-        desired = self.log.desired
-        hosts = block_claims.find_deployed_blocks(self.plan, self.snapshot.live)
-        hosts -= {change.host for change in self.plan.held}
-        for live in self.snapshot.live:
-            requested = desired.requested_access.get(live.key)
-            if live.offered or (requested and requested.policy.blocked):
-                hosts.discard(live.host)
-        mistakes: dict[str, list[str]] = defaultdict(list)
-        for notice in self.plan.notices:
-            if notice.host in hosts and notice.reason in BLOCKING_REASONS:
-                mistakes[notice.host].append(notice.message)
-        # An error of a source names the key or the Secret. It also keeps an earlier block in place.
-        for host in hosts.intersection(desired.obstacles):
-            mistakes[host].append(desired.obstacles[host].message)
-        return {host: list(dict.fromkeys(mistakes[host])) for host in sorted(mistakes)}
 
     @property
     def refused_count(self) -> int:
@@ -285,7 +259,7 @@ def read_for_next_plan(
     return Reading(snapshot, context.transport, detail_reader, observed=True)
 
 
-def replan_as_pic_up(context: RunContext) -> RunContext:
+def replan_as_pic_up(context: RunContext, mode: ReadMode = ReadMode.ACCESS) -> RunContext:
     """Return the context with the plan that `pic up` would make.
 
     A report reads more details of hosts than `pic up` does, which can change the digest of a held
@@ -294,7 +268,7 @@ def replan_as_pic_up(context: RunContext) -> RunContext:
     published = context.snapshot.published
     if published is None:
         return context
-    return replan_from_readings(context, ReadOptions(), published.readings)
+    return replan_from_readings(context, ReadOptions(mode), published.readings)
 
 
 def replan_from_readings(

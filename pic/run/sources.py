@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from pic.cluster import listing
+from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.run import readers, servers
 from pic.run.readers import DetailReader, Reading
 from pic.settings.parse import Settings
@@ -22,6 +23,7 @@ class Sources:
         snapshot: The path of a snapshot file, or `-` for standard input; empty for the cluster.
         offline: Whether to read the manifest files alone.
         complete: Whether the files have all objects of the kinds that they have.
+        read_mode: How much to read of each live host.
     """
 
     environment: Mapping[str, str] = field(repr=False)
@@ -29,6 +31,7 @@ class Sources:
     snapshot: str = ""
     offline: bool = False
     complete: bool = False
+    read_mode: ReadMode = ReadMode.PLAN
 
     def read(self, settings: Settings) -> Reading:
         """Return the snapshot of the manifest files alone, or of the cluster with them applied.
@@ -67,7 +70,7 @@ class Sources:
             )
         else:
             transport = listing.connect(settings, self.environment)
-            detail_reader = DetailReader(self.environment)
+            detail_reader = DetailReader(self.environment, read_options=ReadOptions(self.read_mode))
             unchanged = readers.read_raw_snapshot(transport, settings, self.environment)
             if self.branch:
                 unchanged = readers.read_ingress_classes(unchanged, transport)

@@ -1,4 +1,4 @@
-"""Reads every way into every host once, for both a deployment and its check of protections."""
+"""Reads the hosts once, for both a deployment and its check of protections."""
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -8,7 +8,7 @@ from pic.core.json_values import Raw
 from pic.model.published import DetailLevel, HostReading
 from pic.model.resource_id import ResourceId
 from pic.model.snapshot import Snapshot
-from pic.planning.detail_levels import ReadMode, ReadOptions
+from pic.planning.detail_levels import ReadOptions
 from pic.planning.ownership.owner_kinds import USABLE
 from pic.run import readers, run_context
 from pic.run.readers import DetailReader, Reading
@@ -21,7 +21,7 @@ Readings = Mapping[ResourceId, HostReading]
 
 @dataclass(frozen=True, slots=True)
 class Survey:
-    """All that `pic status` would read.
+    """What a run has read: who gets into each protected host, or all that `pic status` reads.
 
     Attributes:
         listed: The snapshot from before pic asked for single hosts.
@@ -39,7 +39,7 @@ class Survey:
         that the survey could not read is planned as in a run that has only `read_options`.
         """
         context = self.context
-        if self.listed.published is None:
+        if self.listed.published is None or context.detail_reader.read_options == read_options:
             return context
         if context.snapshot.published is None:
             # One host that gets no response must not delay the block of another.
@@ -70,7 +70,11 @@ class Survey:
 
 
 def read_survey(
-    config: StackConfig, transport: Transport, environment: Mapping[str, str], known: Readings
+    config: StackConfig,
+    transport: Transport,
+    environment: Mapping[str, str],
+    known: Readings,
+    read_options: ReadOptions,
 ) -> Survey:
     """Read the cluster, the lists of the targets, and each host that is not `known`.
 
@@ -86,6 +90,6 @@ def read_survey(
         readings = {row.id: known[row.id] for row in rows if known[row.id].question.row == row}
         listed = replace(listed, published=replace(listed.published, readings=readings))
     # As in any deployment, a Secret that the account may not read counts as unusable.
-    reader = DetailReader(environment, read_options=ReadOptions(ReadMode.REPORT), deploys=True)
+    reader = DetailReader(environment, read_options=read_options, deploys=True)
     context = gather_context(config, Reading(listed, transport, reader))
     return Survey(context, listed, raw.objects.get(RESOURCE, ()))

@@ -27,14 +27,14 @@ def test_slow_runs_and_more_requests_do_not_meet_the_goals() -> None:
     slow = Run(14.0, 10.0, 100, 60, engine=True)
 
     assert unmet(
-        slow, Run(1.0, 0.1, 4, 1, engine=True), Run(3.0, 0.2, 11, 1, engine=True), NOOP, slow
+        slow, Run(1.0, 0.1, 4, 1, engine=True), Run(3.0, 0.2, 15, 1, engine=True), NOOP, slow
     ) == [
         ("first: time", "1.40 x"),
         ("removal: time", "1.40 x"),
         ("noop: requests", "4"),
         ("noop: writes", "1"),
         ("noop: engine", "yes"),
-        ("one: requests", "11"),
+        ("one: requests", "15"),
     ]
 
 

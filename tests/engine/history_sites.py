@@ -59,6 +59,7 @@ class PicUp:
     """Deploys with `pic up`."""
 
     PROJECT = "pic"
+    reads_access = reports_findings = True
     open_workspace = staticmethod(workspace)
 
     def __init__(self, plane, folder, server):
@@ -145,6 +146,8 @@ class PulumiUp(PicUp):
     """Deploys with a plain `pulumi up`, which always refreshes."""
 
     FLAGS = FULL = ("--run-program",)
+    # A run that deletes leaves its findings to the next one.
+    reports_findings = False
 
     def up(self, stack, settings, *, full):
         self._configure(stack, settings)
@@ -168,13 +171,16 @@ class PulumiUp(PicUp):
         failures = [{"host": re.split("::|/", urn)[-1]} for urn in failed]
         result = Result(code, said, errors, outputs=self.read_outputs(stack))
         result.leaves_orphans = "UntrackedOrphan" in said
-        return result.with_report({"held": held, "failures": failures})
+        _, title, section = errors.partition("the check of protections has failed")
+        error = None if failures else title + section
+        return result.with_report({"held": held, "failures": failures, "error": error})
 
 
 class Component(PulumiUp):
     """Deploys a program with a `pic.Exposure` that reads the cluster."""
 
     PROJECT = "infra"
+    reads_access = False
     FLAGS, FULL = (), ("--refresh",)
     open_workspace = staticmethod(bare_workspace)
 
@@ -223,6 +229,8 @@ class Watch(PicUp):
     or when the watcher has found nothing to do three times in a row: the first of these looks may
     have begun before it was stopped, and the second before it had heard of a change.
     """
+
+    reads_access = reports_findings = False
 
     def __init__(self, *arguments):
         super().__init__(*arguments)

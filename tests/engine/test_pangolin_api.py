@@ -56,27 +56,32 @@ def test_a_run_sends_few_requests(public: PublicStage) -> None:
         *("GET /resource/1", "GET /resource/1/targets"),
         *("POST /resource/1", LIST),
     ]
-    assert requests(public) == [*login, "PUT /resource/1/target", "DELETE /target/1"]
-    assert len(login) <= MOST_REQUESTS, "make bench-pangolin would miss its goal"
+    # The run ends with the check of protections, which reads again only what it has written.
+    policy = "GET /resource/1/policies"
+    check = [*lists, policy]
+    assert requests(public) == [*login, "PUT /resource/1/target", "DELETE /target/1", *check]
+    assert len(login + check) <= MOST_REQUESTS, "make bench-pangolin would miss its goal"
     assert (public.reach("www"), public.reach("www", "/docs")) == ("nothing", "login")
 
     stage.ingress("shop", "shop")
     assert requests(public) == [
         *(*lists, "GET /org/home/site-resources"),
         # The first host has the same backend, and may have an address list from the dashboard.
-        "GET /resource/1",
+        *("GET /resource/1", "GET /resource/1/targets"),
         *(OPENAPI, LIST),
         *("PUT /org/home/resource", "POST /resource/2", LIST, "PUT /resource/2/target"),
+        *lists,
     ]
     stage.delete_ingress("shop")
     assert requests(public) == [
-        *(*lists, "GET /org/home/roles", "GET /org/home/users"),
+        *(*lists, "GET /org/home/roles", "GET /org/home/users", policy),
         # pic reads the whole resource, to see whether it could make it again.
         *("GET /resource/2", "GET /resource/2/targets", "GET /org/home/access-tokens"),
         *(OPENAPI, LIST),
         *("DELETE /resource/2", "GET /resource/2", LIST),
+        *lists,
     ]
-    assert requests(public) == lists
+    assert requests(public) == [*lists, policy]
 
 
 def test_the_next_run_finishes_a_repair_that_was_killed(public: PublicStage) -> None:

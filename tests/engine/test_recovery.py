@@ -15,7 +15,7 @@ from tests.support.facts import mention_each
 from tests.support.waiting import until_moment
 
 
-def test_a_lost_state_is_recovered_without_a_change_and_with_a_warning_about_an_orphan(
+def test_a_lost_state_is_recovered_without_a_change_and_the_next_run_deletes_an_orphan(
     stage: Stage,
 ) -> None:
     stage.ingress("web", "www")
@@ -27,11 +27,14 @@ def test_a_lost_state_is_recovered_without_a_change_and_with_a_warning_about_an_
 
     answer = stage.up()
 
-    www, name = stage.host("www"), stage.object("old")["metadata"]["name"]
-    steps = (("create", "cluster"), ("import", www), ("update", www))
-    assert replace(answer, warnings=()) == succeeded(*steps)
-    assert mention_each(answer.warnings, ["UntrackedOrphan", name, stage.host("old"), "pic up"])
+    www, old = stage.host("www"), stage.host("old")
+    steps = (("import", old), ("update", old), ("import", www), ("update", www))
+    assert replace(answer, warnings=()) == succeeded(("create", "cluster"), *steps)
+    assert mention_each(answer.warnings, ["UntrackedOrphan", old])
     assert (stage.identities(), stage.events()) == (before, events)
+
+    assert stage.up().hosts("delete") == {old}
+    assert stage.identities() == {www: before[www]}
 
 
 def test_the_next_run_repairs_what_a_killed_run_leaves(stage: Stage) -> None:

@@ -62,7 +62,8 @@ def test_it_keeps_its_id_and_every_protection(scene: Scene) -> None:
     assert stage.pic("up").code == 0
     scene.pangolin.log.clear()
     assert stage.pic("up").code == 0
-    assert (len(scene.pangolin.log), made.entrance()) == (3, before)
+    # The three lists, and the policy of the host.
+    assert (len(scene.pangolin.log), made.entrance()) == (4, before)
 
 
 def interrupt(scene: Scene, how: str) -> None:

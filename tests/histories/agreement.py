@@ -9,6 +9,7 @@ import re
 from collections import Counter
 from unittest.mock import patch
 
+from pic.cli.deploy import protection_check
 from pic.cli.views.status_view import Shown
 from pic.planning.decision_log import FullDecisionLog
 from pic.report import event_texts, page
@@ -16,6 +17,7 @@ from pic.report.explain import explanation, exposure
 from pic.report.plans import review, text
 from pic.run import explanation_inputs, plan_steps, published_status
 from pic.run.run_context import RunContext
+from pic.run.survey import read_survey
 from pic.targets import registry
 from pic.watch.status import health, metrics
 
@@ -40,7 +42,15 @@ class Agreement:
             calls.append(inputs)
             return compute_changes(*inputs)
 
-        with patch.object(plan_steps, "compute_changes", noted_compute_changes):
+        def unnoted_read_survey(*inputs):
+            # The check of protections plans once more, and the last line is not about that plan.
+            with patch.object(plan_steps, "compute_changes", compute_changes):
+                return read_survey(*inputs)
+
+        with (
+            patch.object(plan_steps, "compute_changes", noted_compute_changes),
+            patch.object(protection_check, "read_survey", unnoted_read_survey),
+        ):
             result = verb(*arguments, **keywords)
         if calls:
             self._check_plan(*calls[-1], result.out)

@@ -99,7 +99,7 @@ class Approvals:
     def deployed(self, stack, offers, result, before):
         """Note the end of a deployment that got the digests of some offers."""
         self.given[stack] += [it for it in offers if it not in self.given[stack]]
-        if result.code in (0, 8):
+        if result.is_deployed:
             self.posted.get(stack, []).clear()
             for offer in offers:
                 # A run names each digest for which it had no use.

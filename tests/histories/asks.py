@@ -190,8 +190,9 @@ class Ask(NamedTuple):
 
     @property
     def touched(self):
-        """The parts that pic may set for it. A private resource is written with all its members."""
-        return self.named | ({"roles", "users"} if self.door.private else set())
+        """The parts that pic may set for it. Roles and users are one list."""
+        members = {"roles", "users"}
+        return self.named | members if self.door.private or self.named & members else self.named
 
 
 @dataclass

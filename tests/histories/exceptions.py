@@ -41,7 +41,7 @@ class Excuse(Enum):
         "While the key lacks an action, a run that reports this owes only the blocks of public"
         " hosts.",
     )
-    ORPHAN = (2, 5), "A plain pulumi up leaves a host that its state does not have, and says so."
+    ORPHAN = (2, 5), "A plain pulumi up only imports a host that its state lacks, and says so."
     MAY_WAIT = (
         (2, 12),
         "Only these edits may wait: an unreadable deny, an unusable Secret, a held change of the"
@@ -58,7 +58,7 @@ class Excuse(Enum):
     )
     BY_HAND = (
         (2, 4, 12),
-        "An edit of roles, users or addresses in the dashboard lasts until the next deep read.",
+        "Under a watcher, an edit of roles, users or addresses lasts until its audit.",
     )
 
     def __str__(self):

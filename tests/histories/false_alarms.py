@@ -20,6 +20,7 @@ INVARIANT = 4
 CHECKED = "a status is checked while a protected host matches"
 _ALWAYS_SET = ("blocked", "private", "sso", "rules")
 _OPTIONAL = ("roles", "users", "whitelist", *LOCKS)
+_MEMBERS = frozenset({"roles", "users"})
 _REWRITING = (steps.Secret, steps.Restore, steps.Rebuild, steps.Lose)
 # A status after every step would slow a search down, and most steps leave no host that matches.
 _OF_MEMBERS = (steps.Leave, steps.RenameRole, steps.Namesake, steps.ChangeAddress)
@@ -58,11 +59,11 @@ class FalseAlarms:
         """Say whether a search should run `pic status` after the last step."""
         if not isinstance(self._step, _WORTH_A_STATUS):
             return False
-        return any(door != OPEN for _, door in self._find_matching(held={}))
+        return any(door != OPEN for _, door in self.find_matching(held={}))
 
     def check(self, status, held):
         """Check the JSON of `pic status`. `held` has the verdicts that wait, by full name."""
-        for host, door in self._find_matching(held):
+        for host, door in self.find_matching(held):
             self._referee.met[CHECKED] += door != OPEN
             alarms = [
                 ("status raises a false alarm", f"{problem.get('message')} at {door}")
@@ -73,7 +74,7 @@ class FalseAlarms:
             ]
             self._referee.report(INVARIANT, host, alarms)
 
-    def _find_matching(self, held):
+    def find_matching(self, held):
         if self._referee.forbidden:
             return
         for host in WORDS:
@@ -132,5 +133,7 @@ class FalseAlarms:
         door = door.but(users=door.users.intersection(self._tenants.directory.accounts))
         asked = OPEN.but(**statement.values)
         left_to_dashboard = case.record.edited.keys() - case.record.named - statement.parts
+        if statement.parts & _MEMBERS:
+            left_to_dashboard -= _MEMBERS
         parts = (*_ALWAYS_SET, *(part for part in _OPTIONAL if part not in left_to_dashboard))
         return all(getattr(door, part) == getattr(asked, part) for part in parts)

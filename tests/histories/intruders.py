@@ -7,7 +7,8 @@
 3. At a resource that pic does not control, a source counts only if `pic:takeOver` lists the host,
    or if the stack has had the host for that namespace.
 
-Share links make nobody an intruder. Neither do logins and members that no annotation has set.
+Share links make nobody an intruder. Neither do logins that no annotation has set, or members
+beside an `sso` that has no list.
 """
 
 from collections import defaultdict
@@ -47,6 +48,8 @@ def find_allowed(statement, door, withdrawn=frozenset()):
     if statement.methods or "private" in values:
         parts = {part: getattr(door, part) for part in {*METHODS, *_MEMBERS, "link"} - withdrawn}
         parts |= {part: values[part] for part in values.keys() & {*METHODS, *_MEMBERS}}
+        if values.keys() & _MEMBERS and not statement.invalid & _MEMBERS:
+            parts |= dict.fromkeys(_MEMBERS - values.keys(), frozenset())
         allowed = OPEN.but(**parts)
         if door.private or not allowed.has_login:
             allowed = allowed.but(sso=True)

@@ -30,6 +30,8 @@
     that lets a change wait excuses that. `intruders` checks this.
 12. A run admits only visitors who got in before, or whom the present annotations admit under
     present names. No approval excuses that. `admissions` checks this.
+13. A deployment ends with 0 only if every protection is in force, and with 6 only for a cause.
+    `exit_codes` checks this.
 
 `proxies` and `tenancy` say what they mean behind a proxy, `edits` with `pic:autoApprove`, and
 `dashboard_renames` for a renamed resource. `exceptions` has the cases in which they do not hold.
@@ -441,6 +443,8 @@ def _closing(parts):
 def _bound(record, asked, asks, door, *, is_deep):
     """Return an asked door with the live parts that pic need not have changed."""
     named = frozenset().union(*(it.named for it in asks))
+    if named & {"roles", "users"} and not any(it.is_flawed for it in asks):
+        named |= {"roles", "users"}
     others = (door.parts().keys() - named) - (record.written - record.edited.keys())
     if not is_deep:
         others |= record.edited.keys() & _MEMBERS

@@ -59,7 +59,7 @@ class Outages:
         self._counts[f"runs that have not read {target}"] += 1
         self._counts[f"held changes in an outage of {target}"] += len(self._before.digests)
         self._referee.report(8, target, self._changed(self._before, after))
-        if result.code in (0, 8):
+        if result.is_deployed:
             self._referee.report(8, target, [("a run that has not read it ends well", result.err)])
         elif result.code != 3 and not (result.failed or self._referee.forbidden):
             self._referee.report(8, target, self._undone(target, review()))

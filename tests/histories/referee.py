@@ -4,7 +4,7 @@ from collections import Counter
 from dataclasses import replace
 
 from tests.histories import dashboard, doors, invariants, last_source, serving
-from tests.histories.asks import Ask, is_strict
+from tests.histories.asks import UNREADABLE, Ask, is_strict
 from tests.histories.dashboard_renames import DashboardRenames
 from tests.histories.doors import HAND, OPEN, admitted
 from tests.histories.edits import Edits
@@ -304,7 +304,7 @@ class Referee:
     def deployed(self, result, before, *, is_deep):
         """Check what a deployment has made of the sights `before`."""
         luck = self._server.luck
-        is_done = result.code in (0, 8) and not (luck.struck and luck.step.of == "cluster")
+        is_done = result.is_deployed and not (luck.struck and luck.step.of == "cluster")
         for host, *found in self.holds.passed(self.cases, before, self.sights):
             self.report(7, host, [found])
         for case in self.cases.values():
@@ -402,7 +402,9 @@ class Referee:
         asks = case.own(live)
         record.read(LISTED)
         is_closed = any(it.door.enabled and not admitted(it.door) for it in asks)
-        if sight.visits or (is_closed and (not held or any(it.door.blocked for it in asks))):
+        if self._has_only_invalid_block(case):
+            record.approve(live.door.but(blocked=False))
+        elif sight.visits or (is_closed and (not held or any(it.door.blocked for it in asks))):
             record.approve(live.door)
         if asks and not held and not any(it.is_flawed for it in asks):
             # An approval outlasts the block for rules that would together refuse everyone.
@@ -416,6 +418,16 @@ class Referee:
                 record.named, record.written = set(asks[0].touched), named
             else:
                 record.written &= named
+
+    def _has_only_invalid_block(self, case):
+        """Say whether only an invalid value blocks a host that was not blocked before."""
+        tenants, record = self._tenants, case.record
+        asking = [it for it in tenants.asking(case.host) if it.startswith(f"{record.owner}/")]
+        gateways = filter(None, map(tenants.parents.get, asking))
+        written = (*map(tenants.ingresses.get, asking), *map(tenants.on_gateway, gateways))
+        values = {annotations.get("block-access") for annotations in written}
+        was_blocked = bool(record.approved) and all(door.blocked for door in record.doors())
+        return UNREADABLE in values and "true" not in values and not was_blocked
 
     def _check_output(self, case, sight, hosts):
         entry = hosts.get(full_name(case.host))

@@ -110,16 +110,16 @@ class Registers:
     def deployed(self, stack, result, before, held, *, is_unread):
         """Note the end of a deployment, with the sights and the held changes from before it."""
         self._unfinished.add(stack)
-        if stack in self._deleted and result.code not in (0, 8) and self._is_unrestored(stack):
+        if stack in self._deleted and not result.is_deployed and self._is_unrestored(stack):
             # A refresh takes deleted ConfigMaps out of the state before the run writes them again.
             self.forget(stack, "both")
-        if result.code in (0, 8):
+        if result.is_deployed:
             self._deleted.pop(stack, None)
         self._missing[stack].clear()
         if self._places.setdefault(stack, self._number) != self._number:
             # Until a run completes, the state need not know that there is a register here.
             self._moving.add(stack)
-        if result.code in (0, 8):
+        if result.is_deployed:
             self._places[stack] = self._number
             for stacks in (self._unfinished, self._moving, self._stateless):
                 stacks.discard(stack)
@@ -128,7 +128,7 @@ class Registers:
             self._unrecorded[stack].update(self._news(stack, before, held))
             self._approvals.lost(stack)
             self._referee.tenancy.lost()
-        elif result.code in (0, 8):
+        elif result.is_deployed:
             self._unrecorded[stack].clear()
             self._recorded[stack] = self._routes()
         self._referee.lost(stack, "both", self._unrecorded[stack])

@@ -11,6 +11,7 @@ So the second run may hold other changes than the first. After the second, the s
 import re
 from typing import NamedTuple
 
+from pic.run.protection_findings import LOST
 from tests.histories.site import Result
 from tests.histories.steps import HOSTS, full_name
 
@@ -42,14 +43,16 @@ def list_holds(result):
     return sorted((change["host"], change["verdict"], change["digest"]) for change in changes)
 
 
-def check_second_run(first, second):
+def check_second_run(first, second, *, has_register):
     """Check the `Run` that follows the result `first`."""
     postponed = list_postponed(first)
     for host in HOSTS:
         old, new = second.before[host], second.after[host]
         if _read_access(old) != _read_access(new) and host not in postponed:
             yield "a repeated run changes access", f"{host}: {old} becomes {new}"
-    if second.result.code not in (0, 8) and not second.result.would_remove_all:
+    if has_register and not postponed and any(label == LOST for _, label in second.result.findings):
+        yield "a repeated run fails for a loss", second.result.err
+    if not second.result.is_deployed and not second.result.would_remove_all:
         yield f"a repeated run ends with {second.result.code}", second.result.err
 
 

@@ -12,7 +12,7 @@ from email.utils import format_datetime
 from unittest.mock import patch
 
 from dev.pangolin_api.messages import Request
-from pic.run import stack_config
+from pic.run import stack_config, watched_run
 from tests.histories import adapter, cluster
 from tests.histories.luck import Killed
 from tests.histories.pangolin import Server
@@ -22,6 +22,8 @@ from tests.support.api import kubeconfig
 # Nothing listens there: no request leaves this process.
 CLUSTER_URL, PANGOLIN_URL = "http://127.0.0.1:1", "http://127.0.0.1:2"
 PIHOLE_URL = "https://127.0.0.1:3"
+
+_CHECK_FAILED = "the check of protections has failed"
 
 
 @dataclass
@@ -45,6 +47,25 @@ class Result:
     outputs: dict = field(default_factory=dict)
     leaves_orphans: bool = False
     report: dict = field(default_factory=dict)
+
+    @property
+    def findings(self):
+        """The host and the label of each finding of its check of protections."""
+        _, _, section = (self.report.get("error") or self.err).partition(_CHECK_FAILED)
+        return re.findall(r"(?m)^ +! (\S+) +(\S.*)$", section)
+
+    @property
+    def deploy_code(self):
+        """The exit code of the deployment alone, which the watcher's runs end with."""
+        is_check = (self.report.get("error") or "").startswith(_CHECK_FAILED)
+        if self.code == 6 and is_check:
+            return 8 if self.held else 0
+        return self.code
+
+    @property
+    def is_deployed(self):
+        """Whether it has deployed all that it could, whatever its check has found afterwards."""
+        return self.deploy_code in (0, 8)
 
     @property
     def would_remove_all(self):
@@ -97,6 +118,13 @@ class Site:
             "PIHOLE_PASSWORD": self.pihole.password,
             "PULUMI_BACKEND_URL": folder.as_uri(),
         }
+
+    @property
+    def reads_access(self):
+        """Whether a plain run reads who gets in. A run that a watcher has started does not."""
+        return watched_run.VARIABLE not in self.environment
+
+    reports_findings = reads_access
 
     def namespace(self, name):
         """Return the name that a namespace of the steps has in the cluster."""

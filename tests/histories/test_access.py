@@ -194,10 +194,10 @@ def test_the_next_run_restores_a_block_or_rules(stack, asked, edit):
     assert stack.reach(path="/admin") in ("blocked", "denied")
 
 
-def test_a_run_with_nothing_to_do_reads_only_hosts_with_a_block_or_rules(stack):
+def test_a_run_with_nothing_to_do_reads_each_protected_host_once(stack):
     stack.up(Apply("red/a", BLOCK), Apply("red/b", DENY), Apply("red/c", SSO), Apply("red/d", LOCK))
     requests = [it.split()[2] for it in stack.up().splitlines() if " GET /" in it]
-    assert len(requests) == 3 + 1 + 2, requests
+    assert len(requests) == 4 + 3 + 2, requests
 
 
 @pytest.mark.parametrize(("part", "value"), [("enabled", False), ("blocked", True), ("sso", True)])
@@ -213,7 +213,7 @@ def test_what_an_administrator_has_closed_stays_closed(stack, part, value):
 
 def test_a_secret_does_not_replace_a_password_from_the_dashboard_unasked(stack):
     stack.up(Apply("red/a"))
-    stack.up(Edit("a", "password", value=True), Apply("red/a", LOCK), code=8)
+    stack.up(Edit("a", "password", value=True), Apply("red/a", LOCK), code=6)
     assert stack.door().password == doors.HAND
 
 

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from dev.pangolin_api import V1_22
 from dev.pangolin_api.store import ACTIONS
 from tests.histories import dashboard, doors, objects, replaying, steps
 from tests.histories.luck import Luck
@@ -193,7 +194,7 @@ def test_a_source_that_cannot_be_deployed_opens_nothing(lab):
     closed(lab)
     lab.expose("a", tunnel_name="nowhere")
 
-    assert (lab.up().code, visits(lab), lab.pic("status").code) == (0, set(), 6)
+    assert (lab.up().code, visits(lab), lab.pic("status").code) == (6, set(), 6)
     lab.expose("a")
     assert lab.up().code == 0
     assert visits(lab)
@@ -279,6 +280,7 @@ class FailingRead(Luck):
 
 @pytest.mark.parametrize("path", ["/access-tokens", "/targets", "/policies", "/users"])
 def test_a_failed_read_closes_the_host_until_it_has_been_read(lab, path):
+    lab.server.version = V1_22  # A later one shows the users by either of two routes.
     deployed(lab, edits=[], sso="true")
     lab.delete("a")
     lab.server.luck = FailingRead(path)

@@ -340,7 +340,8 @@ def test_a_wish_ends_with_the_digest_or_with_its_annotation(lab, way, end):
         run = deploy(lab, NO_SSO, way)
 
     # The approval ends the login, but the unknown key still keeps strangers out.
-    assert (run.code, lab.up().code, admits_stranger(lab)) == (0, 0, end == "correction")
+    expected = (0, 0, True) if end == "correction" else (6, 6, False)
+    assert (run.code, lab.up().code, admits_stranger(lab)) == expected
     assert (deploy(lab, NO_SSO, way).code, admits_stranger(lab)) == (0, True)
 
 

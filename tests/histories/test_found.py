@@ -48,6 +48,16 @@ pytestmark = pytest.mark.slow
 BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
 SSO = {"sso": "true"}
 FOUND = {
+    "a host that has left its Gateway is not judged by the Gateway's rules": [
+        UseOperator(),
+        Apply("red/a2", annotations={"sso": "true"}),
+        Up(),
+        Gateway("red", {"rules": "- deny country DE"}),
+        Apply("red/a", route="gateway"),
+        Up(),
+        Apply("red/a", through=True),
+        Up(),
+    ],
     "the allow list of a Gateway skips no login of its route": [
         Gateway("gates", {"rules": "- allow country DE\n- deny cidr 0.0.0.0/0\n- deny cidr ::/0"}),
         Apply("red/a", {"whitelist-emails": "eve@example.org"}, route="routes"),

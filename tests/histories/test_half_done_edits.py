@@ -121,7 +121,7 @@ def test_a_host_that_is_kept_for_another_fault_goes_with_its_address(lab, fault)
     else:
         lab.expose("a", rules="nonsense")
 
-    assert (lab.up().code, list_addresses(lab)) == (0, [OLD])
+    assert (lab.up().code, list_addresses(lab)) == (6 if fault == "annotation" else 0, [OLD])
     assert (deploy_allowing(lab, NEW).code, list_addresses(lab)) == (0, [])
 
 

@@ -112,7 +112,9 @@ def check(folder, number):
 
     result = lab.move(*flags)
 
-    assert (result.code, result.held) == (0, {}), result.out + result.err
+    # An imported list may have a `deny` that stops nobody, which fails the check of protections.
+    assert (result.deploy_code, result.held) == (0, {}), result.out + result.err
+    assert bool(result.findings) == ("stops nobody" in result.err), result.err
     after, stored = sights(lab.server), moves.stored(lab.server.store)
     assert after.keys() - before.keys() == {*report.document["furtherHosts"]}
     assert repr(lab.server.store.private) == private

@@ -350,7 +350,7 @@ def test_a_corrected_login_arrives_with_its_members(host):
     [
         ({}, {"sso": "ture"}),
         ({}, {"ssso": "true"}),
-        ({}, {"block_access": "ture"}),
+        ({"block_access": "true"}, {"block_access": "ture"}),
         (ROLE, {"sso_roles": ""}),
     ],
     ids=str,

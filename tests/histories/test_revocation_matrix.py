@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 import pytest
 
+from pic.run.protection_findings import LOST
 from tests.histories import dashboard, objects
 from tests.histories.intruders import has_alarm
 from tests.support.controllers import MIDDLEWARES, NGINX
@@ -32,6 +33,7 @@ class Edit(NamedTuple):
     change: dict
     out: str
     stays: str = ""
+    is_slip: bool = False
 
 
 WHITELIST = {"whitelist_emails": "eve@example.org, joe@example.org"}
@@ -59,14 +61,17 @@ EDITS = {
     "first password": Edit({}, PASSWORD, "stranger", "password"),
     "first list": Edit({}, OFFICE_ONLY, "stranger", "office"),
     "block": Edit(TEAM, {"block_access": "true"}, "ann"),
-    "last user": Edit({"sso_users": "ann@example.com"}, {"sso_users": ""}, "ann"),
+    "last user": Edit({"sso_users": "ann@example.com"}, {"sso_users": ""}, "ann", is_slip=True),
 }
 OTHER_METHOD = Edit(PASSWORD, {"password_secret_ref": None, "sso_roles": "Ops"}, "password")
 
 
 @dataclass(frozen=True)
 class State:
-    """What is wrong with the host or held. `fits` selects the edits that lock nobody else out."""
+    """What is wrong with the host or held. `fits` selects the edits that lock nobody else out.
+
+    With `may_fail`, the host lacks a protection that it asks for, which fails the run.
+    """
 
     way: str = "own"
     extra: dict = field(default_factory=dict)
@@ -75,6 +80,7 @@ class State:
     event: Callable = lambda _host: None
     fits: Callable = lambda _edit: True
     code: int = 0
+    may_fail: bool = False
 
 
 def has_login(edit):
@@ -141,13 +147,16 @@ STATES = {
     "invalid health check": State(extra=UNRELATED_MISTAKE),
     "invalid subdomain": State(extra={"subdomain": "-"}),
     "invalid sibling": State(event=add_sibling(backend_scheme="htps")),
-    "invalid rule": State(extra={"rules": "deny contry AQ"}, fits=leaves_rules),
+    "invalid rule": State(extra={"rules": "deny contry AQ"}, fits=leaves_rules, may_fail=True),
     "invalid Gateway": State(
-        "backends", event=lambda host: host.annotate_gateways(sso_provider=""), fits=has_login
+        "backends",
+        event=lambda host: host.annotate_gateways(sso_provider=""),
+        fits=has_login,
+        may_fail=True,
     ),
-    "misspelt protection": State(extra={"sso_role": "Ops"}, fits=has_login),
+    "misspelt protection": State(extra={"sso_role": "Ops"}, fits=has_login, may_fail=True),
     "late Secret": State(extra={"basic_auth_secret_ref": "late"}, fits=has_login),
-    "no common method": State(event=add_sibling(**BASIC_AUTH), fits=has_login),
+    "no common method": State(event=add_sibling(**BASIC_AUTH), fits=has_login, may_fail=True),
     "missing Middleware": State("controller", {MIDDLEWARES: "red-gone@kubernetescrd"}),
     "Gateway without Service": State("gateway", event=delete("Service", "edge", "proxy")),
     "deleted Gateway": State("gateway", event=lambda host: host.delete_gateways()),
@@ -184,9 +193,13 @@ def try_edit(state, edit, *, together):
             return f"{edit.out} gets in"
         if edit.stays and state.fits(edit) and not host.admits(edit.stays):
             return f"{edit.stays} is locked out"
-        if run.code not in (0, state.code) and state.fits(edit):
+        is_loss = edit.is_slip and {label for _, label in run.findings} == {LOST}
+        if (run.deploy_code if is_loss or state.may_fail else run.code) not in (
+            0,
+            state.code,
+        ) and state.fits(edit):
             return f"exit code {run.code}"
-        if run.code and _list_digests(run) != _list_digests(host.lab.up()):
+        if run.deploy_code and _list_digests(run) != _list_digests(host.lab.up()):
             return "the next run has other digests"
         return ""
 

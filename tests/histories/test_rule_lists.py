@@ -47,7 +47,7 @@ def test_a_held_list_leaves_the_office_in_and_can_be_undone(stack, author):
     else:
         stack.route(rules=text(COUNTRIES))
 
-    assert (stack.up().code, stack.up().code) == (8, 8)
+    assert [stack.up().code for _ in range(2)] == [6 if author == "dashboard" else 8] * 2
     assert (stack.gets_in(ip="10.1.2.3"), stack.gets_in()) == (True, False)
     # The list from the dashboard stays whole, so only then do the new denials wait.
     is_whole = author == "dashboard"
@@ -149,7 +149,7 @@ def test_lists_that_refuse_everyone_together_close_the_host_until_one_is_undone(
 
     run = stack.up()
     assert says(run.warnings(HOST, "RuleConflict")[0], "is blocked", "every visitor")
-    assert (stack.up().code, stack.pic("status").code) == (0, 6)
+    assert (stack.up().code, stack.pic("status").code) == (6, 6)
     assert stack.live.door == OPEN.but(rules=in_pangolin(OFFICE), blocked=True)
 
     stack.gateway()

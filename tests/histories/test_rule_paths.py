@@ -88,7 +88,8 @@ def test_a_denial_with_an_escape_promises_nothing_and_its_cure_needs_no_approval
 def test_an_allow_above_a_deployed_denial_waits_until_it_is_moved_below(host):
     host.deploy(sso="true", rules=ADMIN)
 
-    assert host.deploy(sso="true", rules=f"allow path /api/*, {ADMIN}").code == 8
+    run = host.deploy(sso="true", rules=f"allow path /api/*, {ADMIN}")
+    assert (run.deploy_code, run.code) == (8, 6)
     assert not host.admits("stranger/api/admin/x")
 
     assert host.deploy(sso="true", rules=f"{ADMIN}, allow path /api/*").code == 0

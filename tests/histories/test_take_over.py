@@ -38,8 +38,10 @@ def test_what_pic_had_set_on_a_former_resource_approves_nothing_on_this_one(aske
         stack.up(Delete("red/a"))
 
         made = Create("a", by_hand, targets=("/ web.red.svc:80",))
-        stack.up(made, Apply("red/a", asked), take_over="a", code=8)
-        stack.up(code=8)
+        # While the take-over is held, the resource admits visitors whom the annotations refuse.
+        code = 6 if asked == LOCK else 8
+        stack.up(made, Apply("red/a", asked), take_over="a", code=code)
+        stack.up(code=code)
         stack.up(acknowledge="a")
         stack.do(Settle())
 

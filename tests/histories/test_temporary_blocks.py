@@ -58,7 +58,7 @@ def deploy_with_dashboard_login(lab, way="own", *, part="password", value=True):
 def test_a_late_secret_blocks_a_public_host_until_it_arrives(lab, way):
     deploy(lab, way)
 
-    assert (deploy(lab, way, **LATE).code, observe(lab)) == (0, "blocked")
+    assert (deploy(lab, way, **LATE).code, observe(lab)) == (6, "blocked")
     status = lab.pic("status")
     assert status.code == 6
     assert mentions(status.out, "blocked", "red/late")
@@ -85,7 +85,7 @@ def test_the_block_ends_when_the_source_no_longer_asks(lab, way, annotations):
     deploy(lab, way)
     deploy(lab, way, **annotations)
 
-    assert (lab.up().code, observe(lab), lab.pic("status").code) == (0, "blocked", 6)
+    assert (lab.up().code, observe(lab), lab.pic("status").code) == (6, "blocked", 6)
     assert (deploy(lab, way).code, observe(lab)) == (0, "public")
 
 
@@ -208,7 +208,7 @@ def test_a_required_login_follows_the_dashboard(lab, way):
     assert (deploy_with_dashboard_login(lab, way).code, observe(lab)) == (0, "protected")
 
     dashboard.edit(lab.server, "a", "password", value=False)
-    assert (lab.up().code, observe(lab), lab.pic("status").code) == (0, "blocked", 6)
+    assert (lab.up().code, observe(lab), lab.pic("status").code) == (6, "blocked", 6)
 
     dashboard.edit(lab.server, "a", "pincode", value=True)
     assert (lab.up().code, observe(lab)) == (0, "protected")
@@ -255,7 +255,7 @@ def test_a_take_over_counts_the_login_of_the_resource(lab, has_password, expecte
 
     run = deploy(lab, **REQUIRED)
 
-    assert (run.code, lab.ids[A], observe(lab)) == (0, number, expected)
+    assert (run.code, lab.ids[A], observe(lab)) == (0 if has_password else 6, number, expected)
     assert lab.server.store.resources[number]["niceId"].startswith("pic-")
 
 
@@ -263,7 +263,7 @@ def test_sso_from_the_dashboard_is_held_and_its_approval_blocks(lab):
     run = deploy_with_dashboard_login(lab, part="sso")
     assert (run.held, observe(lab)) == ({A: {"weakened"}}, "protected")
 
-    assert (lab.up("--acknowledge", digest(run, A)).code, observe(lab)) == (0, "blocked")
+    assert (lab.up("--acknowledge", digest(run, A)).code, observe(lab)) == (6, "blocked")
 
 
 @pytest.mark.parametrize("meanwhile", ["blocked", "absent"])
@@ -391,7 +391,7 @@ def test_a_login_for_some_paths_may_come_from_the_dashboard(lab):
 
     for has_password in (True, False, True):
         dashboard.edit(lab.server, "a", "password", has_password)
-        assert (lab.up().code, observe(lab)) == (0, "public" if has_password else "blocked")
+        assert (lab.up().code, observe(lab)) == ((0, "public") if has_password else (6, "blocked"))
         assert observe(lab, "/admin/users") != "public"
 
 

@@ -160,6 +160,6 @@ def test_a_login_on_the_second_source_blocks_a_host_whose_paths_the_run_has_not_
     app.deploy()
     app.write({"/admin": "admin"}, "a2", bare=AUTH_URL)
 
-    assert [(app.up().code, app.is_blocked) for _ in range(3)] == [(OK, True)] * 3
+    assert [(app.up().code, app.is_blocked) for _ in range(3)] == [(6, True)] * 3
     app.write({"/admin": "admin"}, "a2")
     assert (app.up().code, app.answer("/admin")) == (OK, "admin.red")

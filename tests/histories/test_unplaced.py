@@ -24,7 +24,7 @@ def test_a_new_host_waits_and_a_live_one_keeps_strangers_out(way, keys, access):
         lab.up()
         ids = lab.ids
         lab.expose("a", way, bare=keys)
-        assert (lab.up().code, lab.server.reach(A)) == (0, access)
+        assert (lab.up().code, lab.server.reach(A)) == (6 if access == "blocked" else 0, access)
 
         lab.rebuild()
         lab.up()

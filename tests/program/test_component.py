@@ -552,7 +552,7 @@ def test_what_an_interrupted_run_left_is_imported_and_then_deleted(deployed):
     first, second = (deployed.pulumi("up", lambda: expose(ingresses=[])) for _ in range(2))
 
     assert first.children[f"public/{A}"]["importId"]
-    assert says(first.said("WARNING"), A, "pulumi up")
+    assert says(first.said("WARNING"), A, "UntrackedOrphan")
     assert (second.error, second.declared) == ("", [])
 
 

@@ -21,7 +21,7 @@ def test_an_object_that_the_state_does_not_have_causes_a_warning(
     assert registered.error is None
     [(level, text)] = registered.log
     assert level == "WARNING"
-    assert says(text, "UntrackedOrphan", f"prod/pic-{C}", "pic up")
+    assert says(text, "UntrackedOrphan", f"prod/pic-{C}", "imports")
     [(_, plan)] = registered.plans
     assert (B in plan, C in plan) == (True, False)
 

@@ -159,7 +159,7 @@ def test_a_record_that_the_state_does_not_have_causes_a_warning(
     registered = up({"pic:events": "false"})
 
     [warning] = (text for level, text in registered.log if level == "WARNING")
-    assert says(warning, "UntrackedOrphan", f"{B}/A", "pic up")
+    assert says(warning, "UntrackedOrphan", f"{B}/A", "imports")
 
 
 @pytest.mark.parametrize("in_state", [False, True])

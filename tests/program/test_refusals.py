@@ -90,7 +90,8 @@ def test_an_acknowledged_run_goes_through(api: Api, run: RunProgram) -> None:
 
     registered = run(PIC_ACKNOWLEDGE=digest)
 
-    assert (registered.error, registered.names) == (None, ["cluster"])
+    # The state lacks the host, so this run only imports it.
+    assert (registered.error, registered.names) == (None, ["cluster", A])
 
 
 def test_a_run_against_another_cluster_is_refused(run: RunProgram) -> None:

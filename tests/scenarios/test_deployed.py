@@ -27,7 +27,7 @@ def deploy(site: Site, objects: list[Json], stack: str, settings: Json) -> None:
         # The simulated cluster would give the object another uid and another age.
         stored["metadata"].update(metadata)
     result = site.up(stack, settings, full=False)
-    assert result.code == 0, result.out + result.err
+    assert result.deploy_code == 0, result.out + result.err
 
 
 @pytest.mark.parametrize("path", DEPLOYED, ids=lambda path: path.stem)

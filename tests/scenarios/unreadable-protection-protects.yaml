@@ -49,12 +49,6 @@ plan:
         method: http
   records: []
   notices:
-  - level: Normal
-    reason: BlockAccess
-    object: {kind: Ingress, namespace: shop, name: web}
-    host: null
-    hosts: [a.example.net]
-    mentions: [block-access]
   - level: Warning
     reason: InvalidAnnotation
     object: {kind: Ingress, namespace: shop, name: web}
@@ -67,3 +61,8 @@ plan:
     host: null
     hosts: [a.example.net]
     mentions: [pangolin.ingress.k8s.io/sso]
+  - level: Warning
+    reason: ProtectionMissing
+    object: {kind: Ingress, namespace: shop, name: web}
+    host: a.example.net
+    mentions: [pangolin.ingress.k8s.io/block-access]

@@ -65,8 +65,9 @@ class Repository:
 
     def report(self, *flags, **paths):
         result = self.diff("--output=json", *flags, **paths)
-        assert result.code == 0, result.err
-        return json.loads(result.out)
+        report = json.loads(result.out or "{}")
+        assert result.code == (6 if report.get("blockedByMistake") else 0), result.err
+        return report
 
     def changes(self, *flags, **paths):
         """Return the first label of each host, by the part of the report that has it."""

@@ -164,7 +164,7 @@ def test_a_returning_host_gets_no_way_in_that_only_the_register_has(
 def test_a_host_that_is_deleted_during_a_hold_gets_no_way_in_that_only_the_register_has(host):
     del host.lab.settings["autoApprove"]
     host.deploy(whitelist_emails="eve@example.org")
-    assert host.deploy(**BOTH).code == 8
+    assert host.deploy(**BOTH).code == 6  # The swap of its login is held.
     dashboard.remove(host.server, HOST)
 
     held = host.deploy(**BOTH)

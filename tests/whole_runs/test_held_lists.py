@@ -37,7 +37,7 @@ def test_a_host_behind_a_list_is_blocked_only_once_it_loses_its_login(listed):
 
     run = listed.lab.up("--acknowledge", digest(held, HOST))
 
-    assert (run.code, listed.lab.up().code, listed.admitted) == (0, 0, set())
+    assert (run.code, listed.lab.up().code, listed.admitted) == (6, 6, set())
 
 
 @pytest.mark.slow

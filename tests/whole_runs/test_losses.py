@@ -16,6 +16,7 @@ from tests.support.wording import says
 
 ROLE, DEVS_ONLY = {"sso_roles": "Ops"}, {"sso_roles": "Devs"}
 TEAM, BOB_ONLY = {"sso_users": "ann@example.com, bob@example.com"}, {"sso_users": "bob@example.com"}
+UNKNOWN_ROLE = "waiting for a corrected list of roles"
 INVITED = {"sso_users": "cy@example.com"}
 NO_SECRET = {"password_secret_ref": "late"}
 LABEL = "without its replacement"
@@ -39,12 +40,12 @@ def get_failure(run):
     return run.err.partition("pic: the check")[2]
 
 
-def test_a_mistyped_role_is_removed_and_fails_that_one_job(host):
+def test_a_mistyped_role_is_removed_and_fails_each_job(host):
     run = run_edit(host, ROLE, {"sso_roles": "Opps"})
 
     assert (run.code, host.admitted) == (6, set())
     assert says(get_failure(run), HOST, "role Ops", "role Opps", "correct the list")
-    assert host.run_job().code == 0
+    assert [label for _, label in host.run_job().findings] == [UNKNOWN_ROLE]
 
 
 def test_a_role_that_an_error_keeps_out_fails_the_job(host):
@@ -177,11 +178,10 @@ def test_a_removal_beside_another_list_with_only_an_invitation_passes(host):
     ("old", "new", "admitted"),
     [
         (ROLE, ROLE | INVITED, {"ops"}),
-        pytest.param(BOB_ONLY, BOB_ONLY | {"sso_roles": "Auditors"}, {"bob"}, marks=slow),
         pytest.param(ROLE | INVITED, ROLE | {"sso_users": "di@example.com"}, {"ops"}, marks=slow),
         pytest.param(PASSWORD, PASSWORD | ROLE | INVITED, {"ops", "password"}, marks=slow),
     ],
-    ids=["first user", "future role", "another user", "beside a password"],
+    ids=["first user", "another user", "beside a password"],
 )
 def test_an_invitation_beside_a_member_of_the_other_list_only_warns(host, old, new, admitted):
     run = run_edit(host, old, new)
@@ -241,7 +241,7 @@ def test_a_typo_beside_an_invitation_fails_the_job_and_only_the_typo_is_named(ho
     ],
     ids=["public", "password", "administrators", "older typo", "last other login"],
 )
-def test_an_edit_that_leaves_only_unknown_names_fails_that_one_job(host, deployed, new):
+def test_an_edit_that_leaves_only_unknown_names_is_a_loss_in_that_one_job(host, deployed, new):
     for annotations in deployed:
         host.deploy(**annotations)
     host.apply(**new)
@@ -249,7 +249,7 @@ def test_an_edit_that_leaves_only_unknown_names_fails_that_one_job(host, deploye
     run = host.run_job()
 
     assert (run.code, "role Opps" in get_failure(run), host.admitted) == (6, True, set())
-    assert host.run_job().code == 0
+    assert [label for _, label in host.run_job().findings] == [UNKNOWN_ROLE]
 
 
 @slow
@@ -347,7 +347,7 @@ def test_a_failed_removal_is_reported_by_the_run_that_makes_it(host):
 
 
 @slow
-def test_without_the_flag_the_exit_code_stays_and_each_report_has_the_text(host):
+def test_a_plain_run_fails_and_each_report_has_the_text(host):
     host.deploy(**ROLE)
     host.apply(sso_roles="Opps")
     notices = json.loads(host.ask("diff", "--output", "json").out)["notices"]
@@ -356,7 +356,7 @@ def test_without_the_flag_the_exit_code_stays_and_each_report_has_the_text(host)
     reports = [host.ask("diff", "--output", form).out for form in ("text", "markdown")]
     run = host.lab.up("--log-only")
 
-    assert run.code == 0
+    assert run.code == 6
     plain = (re.sub(r"[\\`]", "", report) for report in (*reports, run.err))
     assert [message in report for report in plain] == [True] * 3
 

@@ -99,7 +99,7 @@ def test_a_successor_from_the_dashboard_inherits_nothing(host):
     host.edit_in_dashboard("roles", ("Devs",))
     del host.server.store.roles[OPS]
 
-    assert (host.lab.up().code, host.admitted) == (0, set())
+    assert (host.lab.up().code, host.admitted) == (6, set())
 
 
 def test_a_kept_host_does_not_adopt_a_role_from_the_dashboard(host):
@@ -180,7 +180,7 @@ def test_an_old_name_counts_until_a_list_with_the_new_one_is_deployed(host, way,
 
     for name in (OLD, "annie@example.com"):
         assert (host.deploy(sso_users=name).code, host.admitted) == (0, {"ann"})
-    assert (host.deploy(sso_users=OLD).code, host.admitted) == (0, set())
+    assert (host.deploy(sso_users=OLD).code, host.admitted) == (6, set())
 
 
 @slow

@@ -38,7 +38,7 @@ def test_the_run_removes_the_host_and_names_its_successor(host, way):
 
     run = host.lab.up()
 
-    assert (run.code, HOST in host.lab.ids) == (0, False)
+    assert (run.code, HOST in host.lab.ids) == (6, False)
     assert has_remark(run.out, "b.example.com")
 
 

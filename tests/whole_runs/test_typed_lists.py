@@ -46,22 +46,22 @@ def test_a_slip_keeps_the_deployed_role_and_fails_until_it_is_corrected(host):
 
 @SLOW
 @pytest.mark.parametrize(
-    ("roles", "admitted", "code"),
+    ("roles", "admitted"),
     [
-        ("ops", {"ops"}, 6),
-        ("Ops;Devs", {"ops", "dev"}, 6),
-        ("Admin Ops", {"ops"}, 6),
-        ("ops, Auditors", {"ops"}, 6),
-        ("admin", set(), 6),
-        ("Ops Leads", set(), 0),
-        ("Auditors", set(), 0),
+        ("ops", {"ops"}),
+        ("Ops;Devs", {"ops", "dev"}),
+        ("Admin Ops", {"ops"}),
+        ("ops, Auditors", {"ops"}),
+        ("admin", set()),
+        ("Ops Leads", set()),
+        ("Auditors", set()),
     ],
 )
-def test_only_the_roles_of_a_whole_split_stay(host, roles, admitted, code):
+def test_only_the_roles_of_a_whole_split_stay(host, roles, admitted):
     host.deploy(sso_roles="Ops, Devs")
     host.deploy(sso_roles=roles)
 
-    assert (host.admitted, host.check_status()) == (admitted, (code, set()))
+    assert (host.admitted, host.check_status()) == (admitted, (6, set()))
 
 
 @SLOW
@@ -209,7 +209,7 @@ def test_a_host_returns_without_a_user_who_has_left(host):
 def test_a_new_host_needs_one_known_name(host, visibility, roles, users, admitted):
     run = host.deploy(sso_roles=roles, sso_users=users, visibility=visibility)
 
-    assert (run.code, host.admitted) == (0, admitted)
+    assert (run.code, host.admitted) == (6, admitted)
     assert host.door.sso or host.door.private
 
 

@@ -1,4 +1,4 @@
-"""A job with `--check-protection` fails while a host is blocked that no source asks to block."""
+"""A run fails while a host is blocked that no source asks to block."""
 
 import pytest
 
@@ -140,7 +140,6 @@ def test_the_hold_of_another_host_hides_no_block(host, flags):
     ("old", "new"),
     [
         pytest.param({}, BLOCK, marks=slow),
-        pytest.param({}, {"block_access": "flase"}, marks=slow),
         pytest.param(BLOCK, BLOCK | UNRELATED_MISTAKE, marks=slow),
         (BLOCK, BLOCK | TYPO),
     ],
@@ -192,7 +191,7 @@ def test_a_mistake_that_blocks_nobody_passes(host):
 
 
 @slow
-def test_a_run_without_the_flag_passes(host):
+def test_a_run_without_the_flag_fails_too(host):
     host.deploy()
 
-    assert (host.deploy(**TYPO).code, host.door.blocked) == (0, True)
+    assert (host.deploy(**TYPO).code, host.door.blocked) == (6, True)

@@ -22,4 +22,4 @@ include:
       stage: deploy # one of the stages of your project
       manifests: deploy
       namespace: default # of the objects that name none
-      check-protection: "true" # the job up fails if a protection is not in force
+      check-protection: "true" # the job up reads every host in full

@@ -47,6 +47,7 @@ class Output:
         log_only: Whether the log is the only output, as in a pod.
         for_watcher: The lines that a run leaves to its watcher, which logs those that are new.
         planned_notices: The notices as the engine got them, before the run deployed any block.
+        may_differ: As in `RunOutcome`.
     """
 
     options: argparse.Namespace
@@ -55,6 +56,7 @@ class Output:
     log_only: bool = False
     for_watcher: list[LogLine] = field(default_factory=list)
     planned_notices: Sequence[Notice] = ()
+    may_differ: bool = False
 
     @property
     def is_watched(self) -> bool:
@@ -122,7 +124,7 @@ def report_result(
             warnings,
             len(result.changes.held),
             context.refused_count,
-            will_check=getattr(output.options, "check_protection", False),
+            may_differ=output.may_differ,
         )
         output.print_line(line, logs.INFO)
         _print_deferred_deletions(output, context)

@@ -7,12 +7,14 @@ import sys
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
+from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pic.cli import common
 from pic.cli.deploy import counting
 from pic.cluster import listing
+from pic.cluster.access import ClusterAccess
 from pic.core import logs
 from pic.core.errors import (
     FailedError,
@@ -25,11 +27,12 @@ from pic.core.text import format_count, format_json
 from pic.engine.outcome.events import DeployResult, Failure
 from pic.model.notices import Level, Notice
 from pic.model.serialise import drop_absent, dump_held
-from pic.planning.detail_levels import ReadOptions
+from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint, run_context
 from pic.run.plan_log import LogLine
 from pic.run.run_context import RunContext
+from pic.run.stack_config import StackConfig
 from pic.run.survey import Readings, Survey, read_survey
 
 if TYPE_CHECKING:
@@ -40,7 +43,7 @@ NOTHING_TO_DO = "Nothing to do: everything is as it was deployed."
 
 @dataclass(frozen=True, slots=True)
 class ProtectionCheck:
-    """The result of `--check-protection`.
+    """The result of the check of protections.
 
     Attributes:
         hosts: A block for each host whose protection is not in force, or not verified.
@@ -58,8 +61,11 @@ class RunOutcome:
     """The content of `--report` for a run, also for one that ends with an error.
 
     Attributes:
-        survey: What `--check-protection` has read before the run; None once it is out of date.
+        survey: What the run has read for its check of protections; None once it is out of date.
         attempted: The hosts and records that the engine may have changed; None if it has not run.
+        survey_options: How much the check of protections reads; None if the run has no check.
+        connection: What the run has started with. Its check keeps to that, even if someone edits
+            the stack file or switches the kubeconfig's context meanwhile.
     """
 
     context: RunContext | None = None
@@ -68,6 +74,29 @@ class RunOutcome:
     protection: ProtectionCheck | None = None
     survey: Survey | None = None
     attempted: frozenset[str] | None = None
+    survey_options: ReadOptions | None = None
+    connection: tuple[StackConfig, ClusterAccess] | None = None
+
+    @property
+    def is_audit(self) -> bool:
+        """Whether the check reads all that `pic status` does, as with `--check-protection`."""
+        return self.survey_options == ReadOptions(ReadMode.REPORT)
+
+    @cached_property
+    def findings_before(self) -> Sequence["Block"]:
+        """The findings in the survey from before the run."""
+        if self.survey is None:
+            return ()
+        from pic.run import protection_findings  # noqa: PLC0415 - the watcher's runs have no check
+
+        return protection_findings.list_findings(
+            self.survey.context, self.survey.objects, needs_answer=self.is_audit
+        )
+
+    @property
+    def may_differ(self) -> bool:
+        """Whether the check may yet say that a host of an idle run is not as it was deployed."""
+        return self.is_audit or bool(self.findings_before)
 
     def select_untouched_readings(self) -> Readings:
         """Return what the survey has of the hosts that the run has not tried to change."""
@@ -93,14 +122,14 @@ def select_idle_warnings(context: RunContext) -> list[Notice]:
 
 
 def describe_idle_run(
-    warnings: int, held: int = 0, refused: int = 0, *, will_check: bool = False
+    warnings: int, held: int = 0, refused: int = 0, *, may_differ: bool = False
 ) -> str:
     """Return the last line of a run that has deployed nothing."""
     if held or refused:
         return f"Nothing else to do: {', '.join(describe_open_issues(warnings, held, refused))}."
     remain = format_count(warnings, "warning remains", "warnings remain")
     # The check of protections may still find that a host is not as it was deployed.
-    line = "Nothing to deploy." if will_check else NOTHING_TO_DO
+    line = "Nothing to deploy." if may_differ else NOTHING_TO_DO
     return f"{line} {remain}." if warnings else line
 
 
@@ -154,7 +183,7 @@ def read_and_plan(
         environment: The environment of this process.
         read_options: What to read for, if that is more than a plan.
         deploys: False for a verb that only reviews, and so needs no right to Secrets.
-        survey_for: Gets a survey of all hosts, from which the plan is then made.
+        survey_for: Gets the survey that its `survey_options` ask for, from which the plan is made.
 
     Raises:
         SettingsError: The settings are invalid.
@@ -173,8 +202,9 @@ def read_and_plan(
     engine.prefetch_outputs()
     make_progress_reporter(options)("reading the cluster")
     transport = listing.connect_to_cluster(access)
-    survey = read_survey(run_config, transport, environment, known={}) if survey_for else None
-    if survey:
+    survey = None
+    if survey_for and survey_for.survey_options:
+        survey = read_survey(run_config, transport, environment, {}, survey_for.survey_options)
         context = survey.plan_deployment(read_options or ReadOptions())
     else:
         context = run_context.read_and_plan(
@@ -182,7 +212,7 @@ def read_and_plan(
         )
     guard.check_cluster(context.snapshot.cluster_id, settings, access.pinned.place)
     if survey_for:
-        survey_for.survey = survey
+        survey_for.survey, survey_for.connection = survey, (run_config, access)
     engine.hosts = context.size
     return engine, context
 

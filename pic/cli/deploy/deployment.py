@@ -68,6 +68,7 @@ def deploy(
         options.log_only,
         record.for_watcher,
         planned_notices=planned_notices,
+        may_differ=result.outcome is None and record.may_differ,
     )
     _report_deployment(output, final, context, result)
     if options.wait:

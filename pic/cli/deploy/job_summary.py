@@ -10,7 +10,6 @@ from pathlib import Path
 
 from pic.cli.deploy import conclusion
 from pic.cli.deploy.deploying import ProtectionCheck, RunOutcome
-from pic.cli.deploy.protection_check import LOST
 from pic.cli.review.reporting import SUMMARY
 from pic.core import logs, runner_commands
 from pic.core.errors import PicError
@@ -21,6 +20,7 @@ from pic.report.layout import groups
 from pic.report.layout.blocks import format_sentence
 from pic.report.plans import accounts, text
 from pic.run import plan_steps
+from pic.run.protection_findings import LOST
 from pic.run.run_context import RunContext
 
 # GitLab has neither a summary nor warnings. Its jobs keep these files, and it lists the failed

@@ -1,7 +1,7 @@
-"""Fails `pic up --check-protection` for a missing protection, a slip, an unasked block or a loss.
+"""Fails `pic up` for its findings, after it has deployed all that it can.
 
-The run has read every host before it deployed, so the check reads again only what the run has tried
-to change. It judges nothing itself: the rows of `pic status` say which protections are at risk.
+The run has read the hosts before it deployed, so the check reads again only what the run has tried
+to change. `pic.run.protection_findings` says what counts as a finding.
 """
 
 import argparse
@@ -12,19 +12,16 @@ from pic.cli import common, exits
 from pic.cli.deploy import conclusion, deploying
 from pic.cli.deploy.deploying import ProtectionCheck, RunOutcome
 from pic.cluster import listing
-from pic.cluster.status import StatusRow
 from pic.core import logs, wording
 from pic.core.errors import FailedError, InterruptedRunError, PicError, SettingsError, TargetError
 from pic.core.text import format_count, make_visible
-from pic.model.notices import Notice, Reason
-from pic.model.problems import Link, Risk
+from pic.planning.detail_levels import ReadOptions
 from pic.planning.guard import refusals as guard
-from pic.report.layout.blocks import Block, format_section, format_sentence
-from pic.run import published_status
+from pic.planning.ownership.inventory import Inventory
+from pic.report.layout.blocks import Block
+from pic.run import protection_findings
 from pic.run.run_context import RunContext
 from pic.run.survey import Survey, read_survey
-
-LOST = "has lost access without its replacement"
 
 
 def deploy_and_check(
@@ -45,13 +42,13 @@ def deploy_and_check(
         # Without settings there is nothing to check, and a signal asks pic to stop.
         raise
     except PicError:
-        record.protection = _check_hosts(options, environment, record)
-        if record.protection.error:
-            logs.log(logs.ERROR, exits.format_error(record.protection.error, options))
+        _check_after_failure(options, environment, record)
         raise
     record.protection = _check_hosts(options, environment, record)
     if record.protection.error:
         raise record.protection.error
+    if not record.is_audit:
+        return code
     if options.log_only:
         logs.log(logs.INFO, record.protection.success)
     else:
@@ -59,12 +56,29 @@ def deploy_and_check(
     return code
 
 
+def _check_after_failure(
+    options: argparse.Namespace, environment: Mapping[str, str], record: RunOutcome
+) -> None:
+    """Log the findings of a failed run. Only an audit tries again what the run could not read."""
+    has_hosts = record.survey is not None and not record.survey.context.lacks_hosts
+    if not (has_hosts or record.is_audit):
+        return
+    check = _check_hosts(options, environment, record)
+    if not record.is_audit:
+        # The run's own error names the targets that it has not read.
+        check = ProtectionCheck(check.hosts, _make_error(check.hosts, ()) if check.hosts else None)
+    record.protection = check
+    if check.error:
+        logs.log(logs.ERROR, exits.format_error(check.error, options))
+
+
 def _check_hosts(
     options: argparse.Namespace, environment: Mapping[str, str], record: RunOutcome
 ) -> ProtectionCheck:
     # A job's log mixes both streams, and the report of the run must not follow the check's error.
     sys.stdout.flush()
-    deploying.make_progress_reporter(options)("checking the protection of each host")
+    if record.is_audit or record.attempted is not None:
+        deploying.make_progress_reporter(options)("checking the protection of each host")
     try:
         return _read_and_check(options, environment, record)
     except PicError as error:
@@ -80,32 +94,39 @@ def _read_and_check(
 ) -> ProtectionCheck:
     survey = record.survey
     # During a wait, an operator may confirm a host although the run has changed nothing.
-    if survey is None or record.attempted is not None or options.wait:
+    is_outdated = record.attempted is not None or options.wait
+    if survey is None or is_outdated or survey.context.memory.writes.has_unconfirmed:
         survey = _read_again(options, environment, record)
-    context = survey.context
-    report = published_status.build_report(
-        context, survey.objects, just_written=_collect_written_hosts(record)
-    )
-
-    hosts = [_build_block(row) for row in report.rows if row.risks]
-    hosts += _build_slip_blocks(context.plan.notices)
-    hosts += _build_outage_blocks(context)
-    hosts += _build_loss_blocks(record)
-    unread = [str(failure) for failure in context.plan.unread]
+        found = protection_findings.list_findings(
+            survey.context,
+            survey.objects,
+            just_written=_collect_written_hosts(record),
+            needs_answer=record.is_audit,
+        )
+    else:
+        found = list(record.findings_before)
+    hosts = found + _build_loss_blocks(record)
+    unread = [str(failure) for failure in survey.context.plan.unread]
     if hosts or unread:
         return ProtectionCheck(hosts, _make_error(hosts, unread))
-    return ProtectionCheck(success=_describe_success(context, report.rows))
+    return ProtectionCheck(success=_describe_success(survey.context) if record.is_audit else "")
 
 
 def _read_again(
     options: argparse.Namespace, environment: Mapping[str, str], record: RunOutcome
 ) -> Survey:
-    _, config = common.load_deployable_stack(options, environment)
-    access = listing.resolve_access(config.settings, environment)
+    if record.connection:
+        config, access = record.connection
+    else:
+        _, config = common.load_deployable_stack(options, environment)
+        access = listing.resolve_access(config.settings, environment)
     transport = listing.connect_to_cluster(access)
     cluster_id = listing.read_cluster_id(transport, config.settings)
     guard.check_cluster(cluster_id, config.settings, access.pinned.place)
-    return read_survey(config, transport, environment, record.select_untouched_readings())
+    known = record.select_untouched_readings()
+    return read_survey(
+        config, transport, environment, known, record.survey_options or ReadOptions()
+    )
 
 
 def _collect_written_hosts(record: RunOutcome) -> set[str]:
@@ -115,16 +136,17 @@ def _collect_written_hosts(record: RunOutcome) -> set[str]:
     return {resource.host for resource in changes.written}
 
 
-def _describe_success(context: RunContext, rows: Sequence[StatusRow]) -> str:
+def _describe_success(context: RunContext) -> str:
     """Say what a check that passes has shown. Of an operator's hosts, pic sees only the objects."""
-    count = format_count(len(rows), "host")
+    hosts = [live.host for live in Inventory(context.snapshot.live, context.memory).ours]
+    count = format_count(len(hosts), "host")
     if context.settings.capabilities.objects:
         return (
             f"Read the operator's objects of {count}. pic has verified nothing in Pangolin, so a"
             " login or a block may not be in force. To try each host as a visitor, run"
             f" {wording.format_command('status', '--probe')}"
         )
-    operated = {live.host for live in context.snapshot.operated} - {row.host for row in rows}
+    operated = {live.host for live in context.snapshot.operated} - set(hosts)
     if operated:
         return (
             f"Checked {count}. pic has verified nothing for {format_count(len(operated), 'host')}"
@@ -133,55 +155,19 @@ def _describe_success(context: RunContext, rows: Sequence[StatusRow]) -> str:
     return f"Checked {count}, and found no protection missing."
 
 
-def _build_block(row: StatusRow) -> Block:
-    label = "not known to be protected"
-    if any(problem.risk is Risk.NOT_IN_FORCE for problem in row.risks):
-        label = "not protected as asked"
-    details = tuple(format_sentence(problem.text) for problem in row.risks if problem.text)
-    if row.phase and any(problem.link is Link.RESOURCE for problem in row.risks):
-        unconfirmed = f"The operator has not confirmed its protection (status: {row.phase})."
-        details = (unconfirmed, *details)
-    return Block("!", row.host or "/".join(row.key), label, details=details)
-
-
-def _build_slip_blocks(notices: Sequence[Notice]) -> list[Block]:
-    """Return a block for each mistyped list of roles, also of a host that is refused for it."""
-    slips = {
-        (notice.host or "", format_sentence(notice.message))
-        for notice in notices
-        if notice.reason is Reason.MISTYPED_ROLES
-    }
-    label = "waiting for a corrected list of roles"
-    return [Block("!", host, label, details=(message,)) for host, message in sorted(slips)]
-
-
-def _build_outage_blocks(context: RunContext) -> list[Block]:
-    """Return a block of text for each host that is down until someone corrects a mistake."""
-    label = "blocked, although no annotation asks for a block"
-    return [
-        Block("!", host, label, details=tuple(map(format_sentence, mistakes)))
-        for host, mistakes in context.unrequested_blocks.items()
-    ]
-
-
 def _build_loss_blocks(record: RunOutcome) -> list[Block]:
     """Return a block for each host from which the run has taken something without a replacement."""
     if record.context is None or record.result is None:
         return []
     # A first list with only unknown names needs no write, so its host need not be among these.
     undone = record.result.changes.names - conclusion.select_completed_changes(record.result).names
-    return [
-        Block("!", notice.host, LOST, details=(format_sentence(notice.message),))
-        for notice in record.context.plan.notices
-        if notice.is_loss and notice.host and notice.host not in undone
-    ]
+    losses = protection_findings.list_losses(record.context.plan.notices)
+    return [block for block in losses if block.name not in undone]
 
 
 def _make_error(hosts: Sequence[Block], unread: Sequence[str]) -> PicError:
     """Return the error that names the hosts, and says what pic could not read."""
-    count = format_count(len({block.name for block in hosts}), "host")
-    title = f"the check of protections has failed for {count}"
-    section = format_section(title, hosts)
+    section = protection_findings.format_findings(hosts)
     if not unread:
         return FailedError(section)
     reasons = [make_visible(" ".join(reason.split())) for reason in unread]

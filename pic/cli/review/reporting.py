@@ -9,10 +9,11 @@ from pathlib import Path
 from pic.cli import common, exits, screen
 from pic.cli.review import file_flags, file_summary
 from pic.core import logs, wording
-from pic.core.errors import RefusedError, SettingsError, TargetError
-from pic.core.text import format_json, make_visible
+from pic.core.errors import FailedError, RefusedError, SettingsError, TargetError
+from pic.core.text import format_first_names, format_json, make_visible
 from pic.model.read_failures import ReadFailure, require_read
 from pic.model.serialise import Json
+from pic.planning.detail_levels import ReadMode
 from pic.report.plans import accounts, change_rows, markdown
 from pic.report.plans import review as reviews
 from pic.report.plans import text as text_report
@@ -162,7 +163,7 @@ def compare_branch(options: argparse.Namespace, environment: Mapping[str, str]) 
     read = file_flags.read_file_options(options)
     branch = Branch(options.manifests, options.base, options.removed, read)
     result = comparison.compare_branch(
-        stack, config, Sources(environment, branch, options.snapshot)
+        stack, config, Sources(environment, branch, options.snapshot, read_mode=ReadMode.ACCESS)
     )
     logs.end_progress()
     context = result.context
@@ -175,7 +176,9 @@ def compare_branch(options: argparse.Namespace, environment: Mapping[str, str]) 
 def deliver_report(
     review: Review, options: argparse.Namespace, environment: Mapping[str, str]
 ) -> int:
-    """Write the whole report and return the exit code: 3 if the guard refuses, 7 for changes.
+    """Write the whole report and return the exit code.
+
+    That is 3 if the guard refuses, 6 if the branch blocks a host by mistake, and 7 for changes.
 
     Raises:
         SettingsError: A file cannot be written.
@@ -247,6 +250,12 @@ def _report_exit_code(review: Review, options: argparse.Namespace) -> int:
         code = RefusedError.exit_code
         exits.log_failure(options, f"the guard refuses these changes: {reasons}", code, digest)
         return code
+    if review.outages:
+        hosts = make_visible(format_first_names(list(review.outages)))
+        exits.log_failure(
+            options, f"the branch would block hosts by mistake: {hosts}", FailedError.exit_code
+        )
+        return FailedError.exit_code
     if options.expect_no_changes and review.has_changes:
         exits.log_failure(
             options, f"there are changes: {change_rows.format_headline(review)}", DIFFERENT

@@ -83,7 +83,7 @@ def _read_stack_status(
     if handed:
         views = audit_comparison.compare_with_audit(context, handed.readings)
     else:
-        views = audit_comparison.AuditComparison(replan_as_pic_up(context), context)
+        views = audit_comparison.AuditComparison(replan_as_pic_up(context, ReadMode.PLAN), context)
     stack_status = explanation_inputs.build_status(views.observed, raw.objects.get(RESOURCE, ()))
     return views.planned, explanation_inputs.read_endpoints(
         stack_status, raw.objects.get(SERVICE, ())

@@ -41,6 +41,7 @@ from pic.model.names import BUCKET_TYPE
 from pic.model.notices import Level
 from pic.model.resource_types import RECORD_TYPE
 from pic.planning.guard import refusals as guard
+from pic.planning.hosts import effective_access
 from pic.report import event_texts
 from pic.run import fingerprint, write_record
 from pic.run.run_context import RunContext, fetch_published_resources
@@ -72,6 +73,7 @@ class Checks:
         export: Takes the outputs; a later value replaces an earlier one. `declare` sets its own.
         place: Where in the stack the resources go.
         warn: Takes each warning, like `info` each other message.
+        findings: Why the check of protections fails once the plan is deployed; empty if it passes.
         fail: Ends the program with an error, after all of its hosts are written.
     """
 
@@ -84,6 +86,7 @@ class Checks:
     place: ResourcePlace = STACK
     warn: Callable[[str], None] = engine_log.warn
     info: Callable[[str], None] = engine_log.info
+    findings: str = ""
     fail: Callable[[str], None] = field(default=_raise_run_error)
 
 
@@ -352,16 +355,25 @@ def _find_write_backs(
 
 
 def _fail_if_incomplete(context: RunContext, checks: Checks) -> None:
-    """Fail a run that has not read a target, or leaves a host open for lack of a list."""
+    """Fail a run that has findings, has not read a target, or lacks a list to close a host."""
     errors = [f"{read_failure}." for read_failure in context.plan.unread if not read_failure.partly]
-    errors += filter(None, [revocations.describe_hosts_left_open(context)])
+    errors += filter(None, [revocations.describe_hosts_left_open(context) or checks.findings])
     error = "\n".join(errors)
-    changes = context.changes
-    if error and (changes.removed or changes.records.removed):
+    if error and _has_deletions(context):
         # The engine deletes nothing after a program has failed, so these would stay for as long.
-        checks.warn(f"{error} This run goes on to delete hosts, and the next one fails.")
+        checks.warn(f"{error}\nThis run goes on to delete hosts, and the next one fails.")
     elif error:
         checks.fail(error)
+
+
+def _has_deletions(context: RunContext) -> bool:
+    """Say whether the engine has to delete a host, a record or an old name after the program."""
+    changes = context.changes
+    is_renamed = any(live.former_host for live in context.snapshot.live)
+    has_replacement = changes.replaced or any(
+        effective_access.is_replaced(change.resource, change.live) for change in changes.rewritten
+    )
+    return bool(changes.removed or changes.records.removed or has_replacement or is_renamed)
 
 
 def _record_write_outcomes(context: RunContext, failed: Collection[str], checks: Checks) -> None:

@@ -7,7 +7,6 @@ at the terminal, the report and the engine take only that value, so they all see
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
 from enum import Enum
-from typing import assert_never
 
 from pic.backend.state import StackState
 from pic.core.errors import RefusedError
@@ -21,7 +20,6 @@ from pic.engine.prepare import (
 )
 from pic.model.plan import LiveResource
 from pic.planning.guard import refusals as guard
-from pic.planning.ownership import next_register
 from pic.run.run_context import (
     RunContext,
     read_host_settings,
@@ -179,23 +177,11 @@ def _fit_to_state(context: RunContext, state: StackState | None, mode: RunMode) 
 def _with_untracked(context: RunContext, state: StackState, mode: RunMode) -> RunContext:
     """Provide for removed resources that the engine cannot delete, since the state lacks them."""
     untracked = repair.Untracked.from_changes(context.changes, state, context.settings)
-    if not untracked:
-        return context
-    match mode:
-        case RunMode.PIC:
-            # A pass of its own imports them first.
-            return context
-        case RunMode.COMPONENT:
-            # This run imports them, and the next one deletes them.
-            return replace(context, plan=untracked.plan_imports(context.plan, state))
-        case RunMode.PULUMI:
-            # They stay until `pic up` runs.
-            remarks = (*context.config.remarks, *untracked.make_notices())
-            stored = context.memory.stored
-            plan = next_register.with_records_left(context.plan, stored, untracked.records)
-            return replace(context, config=replace(context.config, remarks=remarks), plan=plan)
-        case _:
-            assert_never(mode)
+    if not untracked or mode is RunMode.PIC:
+        return context  # `pic up` imports them first, in a pass of its own.
+    # This run imports them, and the next one deletes them.
+    config = replace(context.config, remarks=(*context.config.remarks, *untracked.make_notices()))
+    return replace(context, config=config, plan=untracked.plan_imports(context.plan, state))
 
 
 def _find_hosts_that_may_lose_block(

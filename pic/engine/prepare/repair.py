@@ -11,7 +11,6 @@ from types import MappingProxyType
 from typing import Any
 
 from pic.backend.state import StackState, StateResource
-from pic.core import wording
 from pic.core.json_values import Raw, as_map
 from pic.engine.outcome.events import Outcome
 from pic.model import serialise
@@ -220,7 +219,7 @@ class Untracked:
         return replace(plan, records=(*plan.records, *self.records))
 
     def make_notices(self) -> Iterator[Notice]:
-        """Yield a notice for each resource, for a plain `pulumi up`, which does not import them."""
+        """Yield a notice for each resource, for a program, which needs two runs to delete it."""
         for live in self.resources:
             yield _make_orphan_notice(Ref(KIND, live.namespace, live.name), live.host)
         for record in self.records:
@@ -248,10 +247,10 @@ def _find_untracked_records(changes: Changes, state: StackState) -> tuple[Record
 
 
 def _make_orphan_notice(about: Ref, host: str) -> Notice:
-    outcome = f"this run leaves it: {wording.name_deployer()} deletes it"
-    if wording.is_component():
-        outcome = "pic leaves it: delete it with kubectl"
-    message = f"no Ingress asks for it. It is not in the state, so {outcome}"
+    message = (
+        "no Ingress asks for it. It is not in the state, so this run imports it, and the next one"
+        " deletes it"
+    )
     return Notice(Reason.UNTRACKED_ORPHAN, about, message, host or None)
 
 

@@ -252,6 +252,12 @@ class Access:
             self, {part: None for part, value in _collect_parts(self).items() if not value}
         )
 
+    def with_both_member_lists(self) -> "Access":
+        """Return a copy that sets both roles and users, if it sets either. They are one list."""
+        if (self.roles is None) == (self.users is None):
+            return self
+        return replace(self, roles=self.roles or (), users=self.users or ())
+
     def with_cleared_parts(self, before: "Access") -> "Access":
         """Return a copy with an empty value for each part that only `before` sets.
 

@@ -98,9 +98,7 @@ class PlanBuilder:
             name: The host name.
             access: Whom Pangolin would let in without this block.
         """
-        resource = self.resources[name]
-        http = replace(resource.spec.http, block_access=True)
-        blocked = replace(resource, spec=replace(resource.spec, http=http))
+        blocked = self.resources[name].with_block()
         # While its move is held, a host is declared as it is live, so `access` may include the
         # block that the last run has set here. The register must remember a block only if it is
         # approved, or if the host's sources ask for it.

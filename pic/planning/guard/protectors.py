@@ -115,8 +115,10 @@ class Protectors:
         sources = self._find_claimants(host)
         gateway_names: Collection[str] = host.entry.gateways
         if sources:
-            home = self._desired.claimants[host.id].home
-            gateway_names = self._desired.gateways.get((home, host.id)) or {
+            claimants = self._desired.claimants[host.id]
+            if len(sources) == len(claimants.keys) and not any(source.route for source in sources):
+                gateway_names = ()  # Only Ingresses ask for the host, so it has left its Gateways.
+            gateway_names = self._desired.gateways.get((claimants.home, host.id)) or {
                 *gateway_names,
                 *list_parent_gateways(sources, self._settings),
             }

@@ -114,6 +114,8 @@ class HostSubject:
         if self.credentials_to_clear and (self.is_moving or self.entry.moved_from):
             for credential in self.credentials_to_clear:
                 policy = policy.with_part(Part(credential), None)
+        if self.live and self.live.is_observed:
+            policy = effective_access.without_unnamed_members(policy, entry, self.planned)
         if self.live and self.is_confirmed:
             policy = cut_lists.with_live_lists(policy, entry, self.live)
         if self.live and self.planned:

@@ -5,7 +5,7 @@ not exist yet. pic then blocks the host in Pangolin, or does not publish it if i
 so whenever the protection is missing, for example because an annotation is misspelt, or because a
 new list of rules is *held*. A held change is not deployed until a user approves it. A host also
 gets this block if its sources (its Ingresses or HTTPRoutes) have rules that would together refuse
-everyone, or have closed each path that it serves.
+everyone, have closed each path that it serves, or have an invalid `block-access`.
 
 The code calls such a host `withheld`. The register, where pic keeps an entry for each host between
 runs, stores the access that the host would have without the block. So the block ends with its
@@ -31,7 +31,7 @@ from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
 from pic.planning.guard.protectors import Protectors
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
-from pic.planning.hosts import effective_access
+from pic.planning.hosts import effective_access, invalid_blocks
 from pic.planning.hosts.protection_requests import find_request
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.next_register import WithheldFor
@@ -88,7 +88,29 @@ class TemporaryBlocks:
                 self._block_if_needed(host, builder.resources[name])
             if name in block_causes:
                 self._block_too_wide_host(host, block_causes[name])
+        self._block_for_invalid_values(hosts)
         self._warn_of_absent_logins(hosts)
+
+    def _block_for_invalid_values(self, hosts: HostSubjects) -> None:
+        """Block each host with an invalid `block-access`, even a new one, and warn its source."""
+        builder = self._builder
+        for name, resource in list(builder.resources.items()):
+            planned = self._planned.get(name)
+            source = planned.invalid_block if planned else None
+            if not (source or resource.kept) or resource.port:
+                continue
+            host = _find_subject(hosts, name)
+            if host and resource.kept:
+                protecting = self._protectors.find_protecting_sources(host)
+                source = invalid_blocks.find_source(self._parse_sources(protecting))
+            if source is None or not self._request.snapshot.schema.protection:
+                continue
+            if not resource.spec.policy.blocked:
+                live = host.current if host else None
+                builder.block_host(
+                    host, name, effective_access.compute_policy_after(resource, live)
+                )
+            self._notices.put(invalid_blocks.make_notice(name, source))
 
     def _warn_of_absent_logins(self, hosts: HostSubjects) -> None:
         for resource in self._builder.resources.values():
@@ -214,6 +236,9 @@ class TemporaryBlocks:
             ]
         else:
             sources += protectors.find_gateways(host)
+        return self._parse_sources(sources)
+
+    def _parse_sources(self, sources: Sequence[Ingress]) -> list[tuple[Ingress, IngressOptions]]:
         settings = self._request.settings
         return [(source, selection.parse_options(source, settings)) for source in sources]
 
@@ -336,7 +361,7 @@ def _has_lasting_block(
         return True
     if planned and planned.spec.policy.blocked:
         return True
-    return any(options.block_access for _, options in other_sources)
+    return any(options.asks_for_block for _, options in other_sources)
 
 
 def _predict_unblocked_access(resource: Resource, host: HostSubject) -> AccessPolicy:

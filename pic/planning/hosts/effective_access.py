@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from pic.model import formats
 from pic.model.access_control.access import DENY, AccessRule
-from pic.model.access_control.policy import OPEN, SECRETS, AccessPolicy, Part
+from pic.model.access_control.policy import MEMBERS, OPEN, SECRETS, AccessPolicy, Part
 from pic.model.access_control.rule_lists import Rules
 from pic.model.access_control.widening import (
     find_widenings,
@@ -121,6 +121,24 @@ def compute_approved_policy(
         widest = replace(widest, rules=with_denials(set_by_pic.rules, live_rules))
     # `offered` means that someone else made the resource, and `pic:takeOver` names its host.
     return _compute_takeover_policy(in_force, widest) if objects[0].offered else widest
+
+
+def without_unnamed_members(
+    approved: AccessPolicy, entry: HostEntry, planned: Resource | None
+) -> AccessPolicy:
+    """Return the approved policy without the dashboard's roles or users beside pic's own list.
+
+    Those whom the plan keeps get in already, so they stay, and naming them needs no approval.
+    """
+    managed = entry.managed_access
+    for part in MEMBERS:
+        if getattr(managed, part) is None or getattr(entry.access, part) is not None:
+            continue
+        named = getattr(planned.spec.access, part) if planned and planned.spec.http.sso else ()
+        if named is not None:
+            staying = tuple(member for member in getattr(approved, part) if member in named)
+            approved = approved.with_part(part, staying)
+    return approved
 
 
 def _with_remembered_protection(live: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:

@@ -5,19 +5,21 @@ member. Otherwise the list is deployed without it. Only a take-over waits, and a
 no known name at all.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Any
 
 from pic.core import lists
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.former_names import FormerName
+from pic.model.formats import MEMBER_ANNOTATIONS
 from pic.model.notices import Problem, Reason
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim, ClaimedHost, MergedHost
 from pic.planning.hosts.role_slips import RoleSlips
 from pic.planning.hosts.rules import HostRules, MemberHistory, ResolvedMembers
+from pic.planning.ownership import edits
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.access_values import ADMIN
 from pic.planning.sources.keys import PASSING, PREFIX
@@ -75,7 +77,25 @@ def merge_claimed_access(claimed: ClaimedHost, rules: HostRules, inventory: Inve
     """Return the access that the claims on a host ask for together."""
     claims = make_role_slips(claimed, rules, inventory).correct_claims(claimed.claims)
     history = _find_history(claimed, rules, inventory) if len(claims) > 1 else None
-    return merge_access(claims, history or MemberHistory())
+    access = merge_access(claims, history or MemberHistory())
+    return access if has_unclear_list(claims) else access.with_both_member_lists()
+
+
+def has_unclear_list(claims: Iterable[Claim]) -> bool:
+    """Say whether a list of roles or users is invalid or misspelt.
+
+    An absent list then stays untouched, because the mistake may have been meant as that list.
+    """
+    return any(claim.options.unclear & MEMBER_ANNOTATIONS for claim in claims)
+
+
+def keep_deployed(live: Access, entry: HostEntry, claimed: ClaimedHost) -> Access:
+    """Return the access of a kept host, without the members that the dashboard has added."""
+    access = edits.without_added_members(live, entry.managed_access)
+    if has_unclear_list(claimed.claims):
+        absent_lists = entry.managed_access.without_parts_of(entry.access)
+        return access.without_parts_of(absent_lists)
+    return access
 
 
 def merge_access(claims: Sequence[Claim], history: MemberHistory) -> Access:

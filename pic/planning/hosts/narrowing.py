@@ -70,12 +70,18 @@ _METHOD_PARTS = {
 
 @dataclass(frozen=True, slots=True)
 class _Host:
-    """A host to narrow. `unseen` has the annotations of its deleted or unread sources."""
+    """A host to narrow.
+
+    Attributes:
+        unseen: The annotations of its deleted or unread sources.
+        has_unclear_members: Whether a list of roles or users is invalid or misspelt as written.
+    """
 
     live: LiveResource
     entry: HostEntry
     written: WrittenAccess
     unseen: frozenset[str]
+    has_unclear_members: bool
 
 
 class Narrower:
@@ -115,12 +121,13 @@ class Narrower:
         before = effective_access.compute_policy_after(resource, live)
         unseen = written_access.find_unseen_annotations(entry, sources)
         valid = valid_items.with_valid_items(sources, entry, before, self._is_supported)
-        host = _Host(live, entry, self._read_sources(valid, entry), unseen)
+        is_unclear = member_lists.has_unclear_list(self._read_sources(sources, entry).separate)
+        host = _Host(live, entry, self._read_sources(valid, entry), unseen, is_unclear)
         protecting = [
             claim for source in protectors for claim in self._read_sources([source], entry).separate
         ]
         wanted = before
-        if any(claim.options.block_access for claim in protecting):
+        if any(claim.options.asks_for_block for claim in protecting):
             wanted = replace(wanted, blocked=True)
         # If login and rules come from a policy that is `shared` in Pangolin, pic can only block.
         if not before.shared:
@@ -302,6 +309,8 @@ class Narrower:
         history = member_lists.make_history(host.entry)
         merged = member_lists.merge_access(claims, history)
         access = access_merge.without_unshared_credentials(merged)
+        if not host.has_unclear_members:
+            access = access.with_both_member_lists()
         resolved = self._rules.resolve_members(access, history, host.entry.host)
         return self._rules.without_unknown_parts(resolved.access)
 

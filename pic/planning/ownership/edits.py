@@ -82,7 +82,7 @@ def without_added_members(access: Access, deployed: Access) -> Access:
     for part in (*MEMBERS, Part.EMAILS):
         live_members = getattr(access, part)
         deployed_members = getattr(deployed, part)
-        if live_members and deployed_members:
+        if live_members and deployed_members is not None:
             # `is_admitted` also accepts ann@example.com if pic deployed `*@example.com`, since pic
             # itself may narrow that pattern to one address.
             still_live = tuple(

@@ -29,7 +29,7 @@ from pic.model.access_control.policy import OPEN, AccessPolicy, make_declared_po
 from pic.model.access_control.rule_lists import Rules
 from pic.model.marks import EntryMark
 from pic.model.names import GATEWAY
-from pic.model.plan import LiveResource, Plan, Record, Resource, make_record_id
+from pic.model.plan import LiveResource, Record, Resource
 from pic.model.register import (
     BUCKETS,
     ORGANISATION,
@@ -735,23 +735,6 @@ def _group_by_bucket(entries: Mapping[str, Entry]) -> dict[str, dict[str, Entry]
     for name, entry in entries.items():
         buckets[choose_bucket(entry.host)][name] = entry
     return buckets
-
-
-def with_records_left(plan: Plan, stored: Register, left: Collection[Record]) -> Plan:
-    """Return a plan whose register still has the DNS records that this run cannot delete.
-
-    Those records are `left`. If their entries said that they are gone, only Pulumi's state could
-    prove that they are this stack's, and a run without the state would never delete them.
-    """
-    if plan.register is None:
-        return plan
-    left_ids = set(map(make_record_id, left))
-    kept = {name: stored.records[name] for name in stored.records.keys() & left_ids}
-    digits = {choose_bucket(entry.host) for entry in kept.values()}
-    buckets_of_kept = {digit: stored.buckets[digit] for digit in digits}
-    buckets = {**buckets_of_kept, **plan.register.buckets}
-    records = {**plan.register.records, **kept}
-    return replace(plan, register=replace(plan.register, records=records, buckets=buckets))
 
 
 def list_changed_buckets(planned: Register | None, stored: Register) -> tuple[str, ...]:

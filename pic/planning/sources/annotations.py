@@ -121,6 +121,7 @@ class IngressOptions:
         unusable: The first value for which the hosts stay as they are; None if `is_kept` is false.
         access: Who gets in. A credential (password, PIN or basic auth) names its Secret.
         require_login: The hosts need a login, which may come from Pangolin's dashboard.
+        block_by_mistake: `block_access` is true only because of an invalid value.
         no_sso: The annotation `sso` is false.
         credential_unreadable: An annotation for a credential or for a private host is unreadable.
         protection_unreadable: The same for any protection, so a live host must not stay open.
@@ -140,6 +141,7 @@ class IngressOptions:
     subdomain: str | None = None
     sso: bool = False
     block_access: bool = False
+    block_by_mistake: bool = False
     path_regex: bool = False
     scheme: str | None = None
     is_kept: bool = False
@@ -162,6 +164,11 @@ class IngressOptions:
     unusable: Problem | None = field(default=None, compare=False)
 
     @property
+    def asks_for_block(self) -> bool:
+        """Whether a valid value asks for a block. An invalid one gets only a temporary block."""
+        return self.block_access and not self.block_by_mistake
+
+    @property
     def renames_hosts(self) -> bool:
         """Whether `domain-name` or `subdomain` is set, and so may rename the rules' hosts."""
         return bool(self.domain or self.subdomain)
@@ -180,6 +187,15 @@ class IngressOptions:
 
 
 NO_OPTIONS = IngressOptions()
+
+
+def with_block_of(options: IngressOptions, others: Sequence[IngressOptions]) -> IngressOptions:
+    """Return options that also have the block of other sources."""
+    sides = (options, *others)
+    if not any(side.block_access for side in sides):
+        return options
+    is_asked_for = any(side.asks_for_block for side in sides)
+    return replace(options, block_access=True, block_by_mistake=not is_asked_for)
 
 
 def parse_switch(
@@ -437,7 +453,7 @@ class _Reader:
             domain=self.parse_text("domain-name", names.normalise_public_host, "a domain"),
             subdomain=self.parse_text("subdomain", _parse_subdomain, "one or more DNS labels"),
             sso=self.parse_login(),
-            block_access=self.parse_protection("block-access", "a block is required"),
+            block_access=self.parse_protection("block-access", "the host is blocked"),
             path_regex=self.parse_switch("path-regex") is Switch.ON,
             scheme=self.parse_text("backend-scheme", _parse_scheme, ALLOWED_SCHEMES),
             access=self.parse_access(namespace, inherited),
@@ -455,6 +471,7 @@ class _Reader:
             options,
             unclear=unclear,
             invalid=frozenset(self.invalid),
+            block_by_mistake=options.block_access and not self.has_valid_block(),
             sso_by_mistake=options.sso and not self.means_sso(options.access, unclear),
             is_kept=bool(self.unreadable),
             hosts_unknown=bool(name_errors),
@@ -473,6 +490,12 @@ class _Reader:
             if name in self.unreadable or sounds_like_protection(name):
                 meant.add(suggest_name(name))
         return RESTRICTING.intersection(self.invalid | meant.difference(self.values))
+
+    def has_valid_block(self) -> bool:
+        """Say whether `block-access` has a valid true, even under a misspelt key."""
+        misspelt = (alike.value for alike in self.look_alikes if alike.name == "block-access")
+        values = (self.values.get("block-access"), *misspelt)
+        return any((value or "").strip().lower() in TRUE for value in values)
 
     def means_sso(self, access: Access, unclear: frozenset[str]) -> bool:
         """Say whether `sso` is on, misspelt or invalid, or a valid annotation implies it."""

@@ -69,6 +69,9 @@ class Review:
             report promises a hold only if this is empty.
         assumed_logins: The changed hosts of an offline review that have a login on the base only
             from `pic:defaultLogin`, and so may be public.
+        findings: Why the check of protections would fail after a deployment, unless it would
+            without the branch too.
+        outages: The mistakes of each host that the branch blocks without asking for a block.
     """
 
     project: str
@@ -98,6 +101,8 @@ class Review:
     newly_refused: tuple[str, ...] = ()
     hold_doubt: str = ""
     assumed_logins: tuple[str, ...] = ()
+    findings: Sequence[Block] = ()
+    outages: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
     @property
     def further_notices(self) -> tuple[Notice, ...]:
@@ -337,12 +342,19 @@ def as_json(review: Review) -> Json:
         - `inputs`: The keys that the branch changes in a release or a values file.
     - `assumedLogins`: The changed hosts of an offline review that may be public in spite of
       `pic:defaultLogin`, if any.
+    - `findings`: Why a deployment would fail its check of protections, if it would. Each has a
+      `host`, the `finding` in a few words, and its `details`.
+    - `blockedByMistake`: The hosts that the branch blocks without asking for a block, if any.
     - `perhapsRemoved`: The refused hosts that the branch of an offline review drops, if any.
     - `updated`: The changed hosts, including those that pic takes over. Such an entry has the id
       of the resource in `takenOver`. `loses` names the dashboard's settings that an update deletes.
     """
     changes = review.changes
     gone = [{"host": entry.host, **dump_key(entry.key)} for entry in changes.collected]
+    findings = [
+        {"host": block.name, "finding": block.label, "details": list(block.details)}
+        for block in review.findings
+    ]
     unrendered = list(map(_serialise_unrendered, review.unrendered))
     return {
         **({"renderFailure": review.render_failure} if review.render_failure else {}),
@@ -382,6 +394,8 @@ def as_json(review: Review) -> Json:
         "removed": [_serialise_removal(live, changes) for live in changes.removed],
         **({"perhapsRemoved": list(review.perhaps_removed)} if review.perhaps_removed else {}),
         **({"assumedLogins": list(review.assumed_logins)} if review.assumed_logins else {}),
+        **({"findings": findings} if findings else {}),
+        **({"blockedByMistake": list(review.outages)} if review.outages else {}),
         **({"gone": gone} if gone else {}),
         "moved": [
             {

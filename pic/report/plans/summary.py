@@ -77,6 +77,11 @@ def format_concern_counts(review: Review) -> list[str]:
             len(review.changes.held), possible_holds.LABEL if review.hold_doubt else "held"
         ),
         _format_count(len(review.newly_refused), "host refused", "hosts refused"),
+        _format_count(
+            len({finding.name for finding in review.findings}),
+            "host would fail the check",
+            "hosts would fail the check",
+        ),
         _format_count(warnings, f"{new}warning", f"{new}warnings"),
     ]
     return list(filter(None, parts))

@@ -35,6 +35,7 @@ STILL_SERVED = "Pangolin may still serve the removed hosts"
 HELD = "Held: needs your approval"
 REFUSED = "Refused: this plan cannot be deployed"
 HELD_LATER = "Held: the deployment will ask for an approval"
+FINDINGS = "A deployment would fail its check of protections"
 WARNINGS = "Warnings"
 CHANGES = "Changes"
 NOTES = "Notes"
@@ -281,6 +282,7 @@ def render_review(review: Review, view: View = USUAL) -> str:
         _render_refusal(review) if review.refusals else "",
         _render_review_holds(review),
         _render_warnings_and_changes(replace(review, notices=notices), view),
+        blocks.format_section(FINDINGS, review.findings),
         _render_kept_records(review.held_records),
         _render_notes(review.further_notices, view),
         _render_further_reading(review.further_notices, view),

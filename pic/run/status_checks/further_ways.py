@@ -44,7 +44,7 @@ def compute_reduced_policy(
             names -= {Part.RULES}
         if not names.issubset(_WAYS_IN):
             return None
-        parts = _list_empty_parts(names, options, asked)
+        parts = _list_empty_parts(names, options)
         reduced = replace(reduced.with_parts_from(OPEN, parts), managed=reduced.managed | parts)
     methods = set(reduced.credentials)
     if reduced.sso:
@@ -75,15 +75,12 @@ def keep_rules_behind_unclear_login(
     return asked
 
 
-def _list_empty_parts(
-    names: frozenset[str], options: IngressOptions, asked: AccessPolicy
-) -> set[Part]:
+def _list_empty_parts(names: frozenset[str], options: IngressOptions) -> set[Part]:
     """Return the parts by which a source with these unclear annotations surely admits nobody."""
     parts = {_PARTS_BY_NAME[name] for name in names if name in _PARTS_BY_NAME}
     if not parts.isdisjoint(MEMBERS):
-        # A source that lists only users does not admit the roles of another source.
-        unlisted = (part for part in MEMBERS if getattr(options.access, part) is None)
-        parts.update(asked.managed.intersection(unlisted))
+        # A source that lists only users admits no role, whoever has added it.
+        parts.update(part for part in MEMBERS if getattr(options.access, part) is None)
     return parts
 
 

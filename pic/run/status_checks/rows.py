@@ -1,6 +1,6 @@
 """Adds the checks that all targets share to the status rows that a target reports."""
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -60,6 +60,27 @@ def build_checked_report(
     return sort_rows(by_key.values())
 
 
+def list_risky_rows(
+    context: RunContext, rows: Iterable[StatusRow], just_written: Collection[str]
+) -> Sequence[StatusRow]:
+    """Return the rows of `build_checked_report` that have a risk, without its other checks.
+
+    A host that is only predicted to be live needs no row from its target.
+    """
+    by_key = {row.key: row for row in rows}
+    backends = Backends(context.snapshot, context.settings)
+    reader = WrittenAccessReader(context)
+    for host in list_hosts_to_check(context, reader, by_plan=True):
+        live = host.live
+        row = by_key.get(live.key) or StatusRow(live.host, *live.key, readiness=ReadyState.READY)
+        by_key[live.key] = _with_missing_protections(
+            row, host, backends.find_virtual_host(host), reader, just_written
+        )
+    for row in uncontrolled.list_rows(context, reader):
+        by_key[row.key] = by_key.get(row.key, row).with_problems(*row.problems)
+    return sort_rows(row for row in by_key.values() if row.risks).rows
+
+
 def _with_missing_protections(
     row: StatusRow,
     host: HostUnderCheck,
@@ -69,7 +90,7 @@ def _with_missing_protections(
 ) -> StatusRow:
     """Return a target's row with a risk for each protection that is missing or unverified.
 
-    `pic status`, `pic explain`, `--check-protection` and the watcher's alarms only read the risks.
+    `pic status`, `pic explain`, each deployment and the watcher's alarms only read the risks.
     """
     # The target itself reports the risk of a host that it could not list.
     if row.risks:

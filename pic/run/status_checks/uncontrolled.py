@@ -2,7 +2,8 @@
 
 That is so if `pic:takeOver` lists the host, or if the register has had it for the source's
 namespace, as after an edit of the resource's identifier. Otherwise any tenant could raise an alarm
-by asking for a login on somebody else's host.
+by asking for a login on somebody else's host. A private resource cannot be taken over, so it is
+checked against any source's block.
 """
 
 from collections.abc import Iterator
@@ -12,10 +13,10 @@ from pic.cluster.status import StatusRow
 from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.model import names
-from pic.model.access_control.policy import MEMBERS, UNKNOWN, AccessPolicy
+from pic.model.access_control.policy import UNKNOWN
 from pic.model.notices import Reason
 from pic.model.plan import LiveResource
-from pic.model.problems import HostProblem, ReadyState, make_unverified
+from pic.model.problems import HostProblem, ReadyState, make_not_in_force, make_unverified
 from pic.model.register import HostEntry
 from pic.planning.desired import Claimants
 from pic.planning.ownership.memory import Memory
@@ -29,19 +30,20 @@ from pic.targets import registry as targets
 
 def list_rows(context: RunContext, reader: WrittenAccessReader) -> Iterator[StatusRow]:
     """Yield a row for each such resource that may admit someone whom the annotations refuse."""
-    for live, entry in _list_resources(context, reader):
-        expected = _with_both_member_lists(reader.read_annotations(live, entry))
+    for live, entry, expected in _list_resources(context, reader):
         # Without a backend, a resource serves nobody.
         if not expected.restricts or live.is_bare or not live.policy.enabled:
             continue
         if gaps := _check_resource(expected, live):
-            advice = _choose_advice(context, live.host)
+            advice = _choose_advice(context, live)
             row = StatusRow(
                 host=live.host,
                 namespace=entry.namespace,
                 name=entry.name,
                 readiness=ReadyState.READY,
-                access=live.policy.label if live.routing.is_read else UNKNOWN,
+                access=live.policy.label
+                if live.routing.is_read or live.policy.private
+                else UNKNOWN,
                 is_direct=True,
                 owners=entry.tenants or (entry.namespace,),
             )
@@ -50,8 +52,8 @@ def list_rows(context: RunContext, reader: WrittenAccessReader) -> Iterator[Stat
 
 def _list_resources(
     context: RunContext, reader: WrittenAccessReader
-) -> Iterator[tuple[LiveResource, HostEntry]]:
-    """Yield each resource to check, with an entry that names the owners of its host."""
+) -> Iterator[tuple[LiveResource, HostEntry, ExpectedAccess]]:
+    """Yield each resource to check, with an entry for its host's owners, and what those ask for."""
     target = targets.load_host_target(context.settings)
     claimants_by_host = {**_find_detached_routes(context), **context.log.desired.claimants}
     for live in context.snapshot.live:
@@ -61,9 +63,14 @@ def _list_resources(
             continue
         if any(own.ambiguity for own in reader.inventory.get_own_objects(live.host)):
             continue  # The row of pic's own resource reports the second one.
-        entry = _find_owner_entry(live, claimants, reader.memory)
-        if entry and (observed := target.observe_foreign_host(live, entry.key, context.snapshot)):
-            yield observed, entry
+        own_entry = _find_owner_entry(live, claimants, reader.memory)
+        if not (own_entry or live.pangolin_id.private):
+            continue
+        entry = own_entry or _make_claimants_entry(live.host, claimants)
+        if observed := target.observe_foreign_host(live, entry.key, context.snapshot):
+            expected = reader.read_annotations(observed, entry)
+            if own_entry or expected.policy.blocked:
+                yield observed, entry, expected
 
 
 def _find_detached_routes(context: RunContext) -> dict[str, Claimants]:
@@ -84,29 +91,18 @@ def _find_owner_entry(live: LiveResource, claimants: Claimants, memory: Memory) 
         return entry
     if live.offered:
         return HostEntry(live.host, *live.key, tenants=namespaces)
-    if live.refusal:
-        name = names.make_object_name(*claimants.keys[0], live.host)
-        return HostEntry(live.host, claimants.home, name, tenants=namespaces)
-    return None
+    return _make_claimants_entry(live.host, claimants) if live.refusal else None
 
 
-def _with_both_member_lists(expected: ExpectedAccess) -> ExpectedAccess:
-    """Return an expectation in which a list of roles also rules out users, and the other way round.
-
-    All members of such a resource come from the dashboard. So pic cannot tell a list that an
-    administrator maintains from one whose annotation the owner has deleted.
-    """
-    reduced = _manage_both_lists(expected.reduced) if expected.reduced else None
-    return replace(expected, policy=_manage_both_lists(expected.policy), reduced=reduced)
-
-
-def _manage_both_lists(policy: AccessPolicy) -> AccessPolicy:
-    if policy.managed.isdisjoint(MEMBERS):
-        return policy
-    return replace(policy, managed=policy.managed.union(MEMBERS))
+def _make_claimants_entry(host: str, claimants: Claimants) -> HostEntry:
+    namespaces = tuple(sorted({namespace for namespace, _ in claimants.keys}))
+    name = names.make_object_name(*claimants.keys[0], host)
+    return HostEntry(host, claimants.home, name, tenants=namespaces)
 
 
 def _check_resource(expected: ExpectedAccess, live: LiveResource) -> list[HostProblem]:
+    if live.policy.private and expected.policy.blocked:
+        return [make_not_in_force("the members of a private resource get past its block")]
     # For its own hosts, pic remembers what it has not read. Here it has nothing to remember.
     if not live.routing.is_read:
         why = live.routing.why or "it has not read the resource yet"
@@ -114,7 +110,10 @@ def _check_resource(expected: ExpectedAccess, live: LiveResource) -> list[HostPr
     return list(find_gaps(expected, live))
 
 
-def _choose_advice(context: RunContext, host: str) -> str:
+def _choose_advice(context: RunContext, live: LiveResource) -> str:
+    host = live.host
+    if live.policy.private:
+        return "pic does not control that private resource. Delete it in Pangolin's dashboard"
     if host in context.plan.hosts:
         return f"pic has not taken its resource over yet. {wording.format_sentence(Deploy())}"
     if any(change.host == host for change in context.plan.held):

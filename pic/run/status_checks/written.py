@@ -164,7 +164,7 @@ class WrittenAccessReader:
         """Return the access that all claims allow, with the members' present names."""
         history = member_lists.make_history(entry)
         merged = member_lists.merge_access(claims, history)
-        access = access_merge.without_unshared_credentials(merged)
+        access = access_merge.without_unshared_credentials(merged).with_both_member_lists()
         if not (access.roles or access.users):
             return access
         return self._target.resolve_members(access, history, self._snapshot)
@@ -218,7 +218,7 @@ def _find_unmet_keys(
 
 def read_deployed_access(live: LiveResource, entry: HostEntry, memory: Memory) -> ExpectedAccess:
     """Return the access that pic has deployed, as the register has it."""
-    policy = entry.declared
+    policy = make_declared_policy(entry.managed_access, sso=entry.sso, blocked=entry.block_access)
     # A hold copies SSO from the dashboard. Beside pic's own login, that is a further way in.
     if entry.unmanaged.sso and (policy.credentials or policy.emails):
         policy = replace(policy, sso=False)

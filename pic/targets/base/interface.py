@@ -378,6 +378,12 @@ class Target(ABC):
         """Return the live host that deploying a resource would leave. `number` becomes its id."""
         raise NotImplementedError
 
+    def predict_rewritten_resource(
+        self, live: LiveResource, resource: Resource, settings: Settings
+    ) -> LiveResource:
+        """Return a live host as pic would read it back after it has written a planned resource."""
+        return self.predict_live_resource(resource, abs(live.pangolin_id), settings)
+
     def build_host_entry(self, host: str, entry: StateResource, published: Published) -> HostEntry:
         """Return the resource that the state has for a host, as an entry of the register."""
         spec = self.decode(host, entry, published).spec

@@ -72,9 +72,8 @@ class ApiHostReader:
         If Pangolin rejects a request, the reading has the reason in `problem`.
         """
         try:
-            if question.level in _LISTS:
-                lists = _LISTS[question.level]
-                policy = policies.fetch_policy(self._reader, question.row, self._members, lists)
+            if question.level < DetailLevel.SETTINGS:
+                policy = self._fetch_policy(question)
                 return HostReading(question, now, policy, failure=_find_read_failure(policy))
             reader = self._reader.make_resource_reader(question.row)
             question = replace(question, row=self._fetch_current_row(reader))
@@ -109,6 +108,13 @@ class ApiHostReader:
             problem=problem,
             failure=_find_read_failure(policy),
         )
+
+    def _fetch_policy(self, question: Question) -> AccessPolicy:
+        """Read the policy of a resource, for the levels below SETTINGS."""
+        row = question.row
+        if question.level is DetailLevel.POLICY:
+            return policies.fetch_lists(self._reader, row, self._members, question.managed)
+        return policies.fetch_policy(self._reader, row, self._members, _LISTS[question.level])
 
     def _intern_value(self, value: T, rules: Sequence[AccessRule] = ()) -> T:
         """Return one object for equal values. The watcher keeps a reading of every host."""
@@ -214,8 +220,10 @@ def _narrow_reading(earlier: HostReading, question: Question) -> HostReading:
             unasked.update(part for part in policies.LISTS if part not in _LISTS[question.level])
         else:
             unasked.update(part for part in MEMBERS if getattr(question.managed, part) is None)
+        if question.level is DetailLevel.POLICY and not question.managed.rules:
+            unasked.add(Part.BLOCKED)
     policy = earlier.policy.with_parts_from(policies.build_listed_policy(question.row), unasked)
-    if question.level in _LISTS:
+    if question.level < DetailLevel.SETTINGS:
         return HostReading(question, earlier.at, policy, failure=_find_read_failure(policy))
     if earlier.detail is None:
         # Only the level WHOLE goes on to the policy after Pangolin has refused the settings.

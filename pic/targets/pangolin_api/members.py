@@ -19,6 +19,8 @@ from pic.planning.sources.access_values import ADMIN
 from pic.targets.pangolin_api.client.responses import format_action_label
 
 _MOST_NAMES = 10
+# An unknown user may have been invited. A role has no such excuse, so its reason fails each run.
+_UNKNOWN_NAME = {Part.ROLES: Reason.MISTYPED_ROLES, Part.USERS: Reason.INVALID_ANNOTATION}
 
 
 def find_access_problem(access: Access, published: Published | None, host: str) -> Problem | None:
@@ -36,8 +38,11 @@ def find_access_problem(access: Access, published: Published | None, host: str) 
         if getattr(access, part):
             message = f"sso-{part} cannot be set, since pic cannot list the {part}: {why}"
             return Problem(Reason.ACCESS_NOT_MANAGED, message, host, unread=why)
-    text = next(_describe_unusable_names(access, published.members, published.org), None)
-    return Problem(Reason.INVALID_ANNOTATION, text, host) if text else None
+    for part in MEMBERS:
+        one_list = _with_list(NO_ACCESS, part, getattr(access, part))
+        for text in _describe_unusable_names(one_list, published.members, published.org):
+            return Problem(_UNKNOWN_NAME[part], text, host)
+    return None
 
 
 def resolve_members(
@@ -67,7 +72,7 @@ def resolve_members(
         if published and members:
             names, warning = _drop_unknown_names(names, part, history, members, published.org)
             if warning:
-                problems.append(Problem(Reason.INVALID_ANNOTATION, warning, host))
+                problems.append(Problem(_UNKNOWN_NAME[part], warning, host))
         access = _with_list(access, part, names)
     # Only now, since a username must not turn into an address that is a former name of another.
     access = normalise_user_names(access, published)

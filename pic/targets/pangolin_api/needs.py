@@ -16,7 +16,7 @@ from pic.model.published import Published
 from pic.model.snapshot import Snapshot
 from pic.planning.ownership.memory import Memory, matches_settings
 from pic.planning.sources import access_values
-from pic.planning.sources.annotations import LONGEST_LIST, PREFIX
+from pic.planning.sources.annotations import LONGEST_LIST, PREFIX, TRUE
 from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS, select_optional_kinds
 from pic.settings.parse import Settings
 from pic.snapshot import failures, register
@@ -45,7 +45,8 @@ class Needs:
         members: The roles and users, since some are named.
         private: The private resources.
         response_headers: Whether Pangolin can set them.
-        names: The private resources if the key may list them, since a new host may meet one.
+        names: The private resources if the key may list them, since a new or a blocked host may
+            meet one.
         credentials: The names in `access.CREDENTIALS` that are in use.
         providers: The identity providers, since one is named.
         rule_kinds: Which kinds of rule Pangolin has, since a rule depends on its version.
@@ -104,7 +105,7 @@ def find_needs(raw: RawSnapshot) -> Needs:
         credentials=used.intersection(CREDENTIALS),
         # A damaged entry may be that of a private host. Unlike `private`, `names` makes no new host
         # wait if the key may not list the private resources.
-        names=is_damaged,
+        names=is_damaged or any(map(_asks_for_block, annotations)),
         providers=any(
             f"{PREFIX}sso-provider" in source_annotations for source_annotations in annotations
         ),
@@ -133,6 +134,11 @@ def _list_annotated_parts(annotations: Sequence[Raw]) -> frozenset[str]:
     """Return the lists and credentials whose annotation some source has, with any value."""
     keys = {key for of_source in annotations for key in of_source}
     return frozenset(field for field, name in _ANNOTATIONS.items() if PREFIX + name in keys)
+
+
+def _asks_for_block(source_annotations: Raw) -> bool:
+    value = source_annotations.get(f"{PREFIX}block-access")
+    return isinstance(value, str) and value.strip().lower() in TRUE
 
 
 def _may_be_private(visibility: str) -> bool:

@@ -135,12 +135,16 @@ def _build_remembered_access(
 ) -> Access:
     """Return the access of a resource whose settings were not read, from the register's entry.
 
-    Rules that were read replace the remembered ones, and a whitelist that the list shows as off is
-    empty.
+    Lists that were read replace the remembered ones, and a whitelist that Pangolin's list shows as
+    off is empty.
     """
-    access = entry.access
-    if access.rules and read and read.is_read(Part.RULES):
-        access = replace(access, rules=read.rules)
+    access = entry.managed_access
+    if read:
+        managed = (part for part in policies.LISTS if getattr(access, part) is not None)
+        lists: dict[str, Any] = {
+            part: getattr(read, part) or () for part in managed if read.is_read(part)
+        }
+        access = replace(access, **lists) if lists else access
     if row.whitelist is not False:
         return access
     return _NO_WHITELIST if access is NO_ACCESS else replace(access, emails=())

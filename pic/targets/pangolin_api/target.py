@@ -25,6 +25,7 @@ from pic.model.snapshot import Snapshot
 from pic.planning import detail_levels
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired
+from pic.planning.hosts import effective_access
 from pic.planning.hosts.rules import MemberHistory
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import unconfirmed_writes
@@ -368,6 +369,27 @@ class PangolinApi(Target):
             spec=resource.spec,
             pangolin_id=pangolin_id,
             found=resource.policy if resource.unmanaged.unseen_login else None,
+        )
+
+    def predict_rewritten_resource(
+        self, live: LiveResource, resource: Resource, settings: Settings
+    ) -> LiveResource:
+        """Return a host after its write. It keeps what others have set, and what is unreadable."""
+        if not isinstance(live, PangolinHost) or effective_access.is_replaced(resource, live):
+            return super().predict_rewritten_resource(live, resource, settings)
+        found = replace(resource, unmanaged=live.policy).policy
+        return replace(
+            live,
+            namespace=resource.namespace,
+            name=resource.name,
+            labels=resource.labels,
+            # A shared policy decides the login, whatever pic writes.
+            spec=replace(resource.spec, http=replace(resource.spec.http, sso=found.sso)),
+            found=replace(found, unknown=live.policy.unknown),
+            credential_ids={},
+            offered=False,
+            renamed="",
+            former_host="",
         )
 
     def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:

@@ -71,7 +71,7 @@ def _after(pair, past):
         words += ["--offline", "--stack", "prod"]
         words += ["--base-settings", "base.yaml", "--settings", "branch.yaml"]
         offline = Result(*adapter.run(words, {}, _Checkout(folder)))
-    assert deployed.code in (0, 3), f"{pair}\n{deployed.err}"
+    assert deployed.code in (0, 3, 6), f"{pair}\n{deployed.err}"
     report = json.loads(deployed.out)
     return Reviews(base, branch, set(facts(deployed)), set(facts(offline)), report)
 
@@ -84,7 +84,7 @@ def _deploy(site, commit, settings):
     if result.held:
         digests = ",".join(it["digest"] for it in result.report["held"])
         result = site.up("prod", settings | {"acknowledge": digests}, full=False)
-    assert result.code == 0, result.out + result.err
+    assert result.deploy_code == 0, result.out + result.err
     site.pause(hours=1)
 
 
@@ -100,11 +100,12 @@ def facts(result):
 
     A refusal is left out, since it depends on whether the stack has hosts beside these files.
     """
-    if result.code not in (0, 3):
+    if result.code not in (0, 3, 6):
         yield "error", "", result.err
         return
     report = json.loads(result.out)
     yield from _of_hosts(report)
+    yield from (("blocked by mistake", host, "") for host in report.get("blockedByMistake", ()))
     for part in ("created", "removed", "updated", "held"):
         for it in report.get("records", {}).get(part, ()):
             yield f"record {part}", it["host"], it.get("ip") or it["new"]

@@ -56,7 +56,8 @@ def test_up_logs_each_action_and_keeps_its_output(
     assert code == 0
     assert says(out, *CREATED)
     assert progress(lines[:2], 2)
-    assert lines[2:] == [line("WARN", "take care"), CREATED_LINE]
+    checking = line("INFO", "checking the protection of each host")
+    assert lines[2:] == [line("WARN", "take care"), CREATED_LINE, checking]
 
 
 def test_a_debug_log_begins_with_the_ingresses_that_the_run_changes_something_for(

@@ -12,7 +12,7 @@ ALWAYS = PROJECT + "options: {refresh: always}\n"
 @pytest.mark.parametrize(
     ("argv", "project", "mode"),
     [
-        (("up",), PROJECT, ReadMode.PLAN),
+        (("up",), PROJECT, ReadMode.ACCESS),
         (("up", "--refresh"), PROJECT, ReadMode.REFRESH),
         (("preview", "-r"), PROJECT, ReadMode.REFRESH),
         (("up",), ALWAYS, ReadMode.REFRESH),

@@ -175,7 +175,10 @@ def test_a_blocked_host_is_read_again_for_a_resync_and_not_for_each_change(publi
     publisher.server.log.clear()
 
     assert evaluator.evaluate()[1] is not None
-    assert list(map(str, publisher.server.log)) == LISTS
+    assert list(map(str, publisher.server.log)) == [
+        *LISTS,
+        "GET /org/home/site-resources?page=1&pageSize=1000",
+    ]
 
     publisher.ingresses(blocked)
     refill(evaluator)

@@ -631,7 +631,7 @@ class SharedHostGuard:
         about = self._choose_notice_object(resource)
         if bypassed := virtual_host.find_bypassed_lists(policy):
             self._notices.put(exposure.make_list_block_notice(virtual_host, bypassed, about))
-            builder.resources[host] = exposure.with_block(resource)
+            builder.resources[host] = resource.with_block()
         elif unapproved.blocks:
             self._withhold_host(builder, resource)
             if not is_reported:

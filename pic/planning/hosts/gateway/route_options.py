@@ -77,9 +77,8 @@ def merge_route_options(
     sides = [Claim("", route, options=options) for options in (own, inherited)]
     # Take the stricter side of each protection. What is unreadable on either side stays so.
     stricter = replace(
-        own,
+        annotations.with_block_of(own, [inherited]),
         sso=access_merge.has_sso((own, inherited)),
-        block_access=own.block_access or inherited.block_access,
         require_login=own.require_login or inherited.require_login,
         access=access_merge.merge_access(sides),
         role_lists=tuple(access_merge.list_requested_values(sides, "roles")),

@@ -20,6 +20,7 @@ from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.hosts.written_access import has_valid_login
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory
+from pic.planning.sources import annotations
 
 
 def with_tenants(
@@ -95,9 +96,7 @@ def with_owner_protections(
         if claim.is_from(owners) and claim.ingress.home != first.ingress.home
     )
     losing_options = [claim.options for claim in losing_claims]
-    options = first.options
-    if any(losing.block_access for losing in losing_options):
-        options = replace(options, block_access=True)
+    options = annotations.with_block_of(first.options, losing_options)
     if any(losing.require_login for losing in losing_options):
         options = replace(options, require_login=True)
     # With the Integration API, a mistake gets the temporary block in place of SSO.

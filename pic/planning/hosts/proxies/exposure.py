@@ -10,7 +10,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.notices import Notice, Problem, Reason, Ref
-from pic.model.plan import LiveResource, Resource
+from pic.model.plan import LiveResource
 from pic.model.proxies import CERTIFICATE, ELSEWHERE, FilterKind
 from pic.planning import block_texts
 from pic.planning.hosts import effective_access
@@ -62,7 +62,7 @@ class ProxyExposure:
             if live and not live.offered and self._snapshot.schema.protection:
                 warning = make_list_block_notice(virtual_host, bypassed_lists, sources[0])
                 # A hold may make the block needless, so the guard reports it.
-                return replace(merged, resource=with_block(resource), list_block=warning)
+                return replace(merged, resource=resource.with_block(), list_block=warning)
             cause = _describe_bypassed_list(virtual_host, bypassed_lists)
             message = f"{virtual_host.host} {claimed.outcome_without_resource}, because {cause}"
             return self._refuse_host(
@@ -95,12 +95,6 @@ class ProxyExposure:
         """Log a notice, and return the host without a resource for that reason."""
         self._log.put(notice)
         return merged.with_obstacle(Problem(notice.reason, notice.message), None)
-
-
-def with_block(resource: Resource) -> Resource:
-    """Return a copy of a resource that lets nobody in."""
-    http = replace(resource.spec.http, block_access=True)
-    return replace(resource, spec=replace(resource.spec, http=http))
 
 
 def make_list_block_notice(

@@ -8,6 +8,7 @@ request failed as `unknown`.
 """
 
 from collections.abc import Callable, Collection, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import cache
 from typing import Any, TypeVar
@@ -80,8 +81,8 @@ def fetch_resource_and_policy(
 ) -> tuple[Live | RejectedError, AccessPolicy]:
     """Return a resource with its backends, and its whole access policy.
 
-    A public host takes two requests, one with rules three, and one with a login four: the proxy
-    also lets in users of the resource itself, whom the response for its policies leaves out.
+    A public host takes two requests, and one with rules or a login three. Before Pangolin 1.24, a
+    login takes a fourth, for the users of the resource itself, whom its policies leave out.
 
     Args:
         reader: Sends the requests. It keeps the share links and the refused routes for all hosts,
@@ -148,6 +149,44 @@ def fetch_policy(
             reader, live, row, members, _select_active_lists(live, parts)
         )
     return _fetch_link_count(reader, row.id, policy) if Part.LINKS in parts else policy
+
+
+def fetch_lists(
+    reader: Reader, row: PublicResource, members: Members | None, managed: Access
+) -> AccessPolicy:
+    """Return a resource's rules and whitelist, and the members that pic sets.
+
+    From Pangolin 1.19 on, that takes one request, which leaves out the grants from before. If pic
+    sets rules, one more request reads the block.
+
+    Raises:
+        GoneError: Pangolin does not have it any more.
+        PangolinError: Pangolin does not answer.
+    """
+    reader = reader.make_resource_reader(row)
+    parts = [*PROTECTION, *(part for part in MEMBERS if getattr(managed, part) is not None)]
+    live = _fetch_inline_policy(reader, row, with_block=bool(managed.rules))
+    if live is None:
+        return fetch_policy(reader, row, members, parts)
+    # The route for users would cost one more request.
+    live = _fetch_active_lists(reader, live, set(parts) - {Part.USERS})
+    return _load_effective_policy(reader, live, row, members, _select_active_lists(live, parts))
+
+
+def _fetch_inline_policy(reader: Reader, row: PublicResource, *, with_block: bool) -> Live | None:
+    """Return a resource with the switches and users of its own policy; None if that is unknown."""
+    # Pangolin also answers 404 for a resource that exists and has no policy.
+    with suppress(RejectedError, NoRouteError, GoneError, MalformedError):
+        data = reader.fetch_data(f"{reader.format_resource_path(row.id)}/policies", POLICY_ACTION)
+        inline = as_map(data.get("defaultPolicy"), "defaultPolicy")
+        fields = {name: parse.get_flag(inline, name) for name in (SSO, WHITELIST, RULED)}
+        if data.get("sharedPolicy") or None in fields.values():
+            return None
+        if with_block:
+            fields[BLOCK] = reader.fetch_bare_resource(row.id).get_flag(BLOCK)
+        users = frozenset(user.id for user in _parse_rows(inline, "users", parse.parse_user))
+        return Live(row.id, row.host, {**fields, INLINE: True}, users=users)
+    return None
 
 
 def fetch_rest_of_policy(

@@ -334,9 +334,16 @@ class Reader:
     def _fetch_resource_users(self, live: Live, path: str) -> Live:
         """Read the users of the resource and of its own policy: the proxy lets in both.
 
-        From 1.19 to 1.22, Pangolin writes the second kind and lists the first.
+        From 1.19 on, Pangolin writes the second kind and lists the first. From 1.24 on, which has
+        renamed the request headers, both routes list the second kind, so one request is enough.
         """
-        users = self.fetch_rows(f"{path}/users", "users", "listResourceUsers", parse.parse_user)
+        read_own_route = partial(
+            self.fetch_rows, f"{path}/users", "users", "listResourceUsers", parse.parse_user
+        )
+        if parse.REQUEST_HEADERS in live.fields:
+            rows = self._fetch_access_list(live, read_own_route, "users", parse.parse_user)
+            return replace(live, users=frozenset(user.id for user in rows))
+        users = read_own_route()
         hidden = None
         if live.has_inline_policy:
             try:

@@ -51,7 +51,7 @@ def up(publisher, tmp_path, monkeypatch, capsys):
 
 def test_an_update_of_the_state_alone_is_no_change(publisher, up):
     publisher.ingresses(
-        ingress("web", HOST, sso="true"), ingress("other", OTHER, sso_roles="Member")
+        ingress("web", HOST, sticky_session="true"), ingress("other", OTHER, sso_roles="Member")
     )
 
     out, report = up({"update": [urn(HOST), urn(OTHER)]})

@@ -116,10 +116,10 @@ def test_the_job_up_of_the_full_pipeline_fails_too(lab, forge):
 
 
 @on_both_forges
-def test_the_jobs_that_a_release_has_written_keep_their_exit_code(lab, forge):
+def test_a_job_without_the_flag_fails_too(lab, forge):
     with allow_path(lab.server, WIKI):
-        assert run_pipeline(lab, forge, has_input=False)[0] == 0
-        assert run_schedule(lab, forge=forge, without=FLAG)[0] == 0
+        assert run_pipeline(lab, forge, has_input=False)[0] == 6
+        assert run_schedule(lab, forge=forge, without=FLAG)[0] == 6
 
 
 def test_the_warning_about_a_mistyped_role_is_a_sentence(lab):
@@ -217,6 +217,30 @@ def test_a_protected_host_fails_the_job_until_the_operator_confirms_it(lab, answ
 
     write_status(lab, WIKI, {"status": "Ready"})
     assert run_schedule(lab)[0] == 0
+
+
+@with_operator
+@pytest.mark.parametrize("answer", UNCONFIRMED)
+def test_without_the_flag_only_an_error_of_the_operator_fails_the_run(lab, answer):
+    lab.expose("open")
+    lab.up()
+    write_status(lab, WIKI, UNCONFIRMED[answer])
+    write_status(lab, host("open"), UNCONFIRMED[answer])
+
+    run = lab.up()
+
+    assert (run.code, list_unprotected(run.err)) == ((6, [WIKI]) if answer == "error" else (0, []))
+
+
+@with_operator
+def test_without_the_flag_a_silent_operator_fails_no_correct_edit(lab):
+    lab.site.cluster.operator_status = {}
+    codes = []
+    for annotations in ({}, {"sso": "true"}, {"sso": "true", "block_access": "true"}):
+        lab.expose("new", **annotations)
+        codes += [lab.up().code, lab.up().code]
+
+    assert codes == [0] * 6
 
 
 @with_operator
@@ -374,7 +398,7 @@ def test_a_pod_gets_the_result_as_the_last_line_of_its_log(lab):
 
 
 def test_the_check_costs_the_requests_that_the_manual_names(lab):
-    assert count_requests(lab) - count_requests(lab, without=FLAG) == 3 + 2 * 4
+    assert count_requests(lab) - count_requests(lab, without=FLAG) == 3 + 2 * 2
 
 
 def test_the_history_says_that_it_lacks_the_runs_of_a_schedule(lab):

@@ -107,7 +107,7 @@ def test_a_resource_that_was_deleted_in_the_dashboard_comes_back(lab, runs_betwe
     dashboard.remove(lab.server, "a")
 
     for _ in range(2):
-        assert (lab.up().code, list_members(lab)) == (0, {*roles, BOB})
+        assert (lab.up().code, list_members(lab)) == (0 if runs_between else 6, {*roles, BOB})
 
 
 def test_a_role_from_the_dashboard_does_not_become_part_of_the_list(lab):

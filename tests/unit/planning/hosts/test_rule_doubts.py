@@ -1,7 +1,10 @@
 """Tests the advice on rules that do something else than they seem to."""
 
+from unittest.mock import patch
+
 import pytest
 
+from pic.model.access_control import rule_proof
 from pic.planning.hosts.rule_doubts import find_doubts
 from pic.planning.sources.access_values import parse_rules
 from tests.support.wording import says
@@ -256,3 +259,14 @@ def test_an_ambiguous_path_shadows_no_rule():
     [doubt] = list_doubts("allow path /share/../*, deny path /admin/*")
 
     assert "/admin" not in doubt
+
+
+def count_comparisons(count):
+    rules = ", ".join([*(f"pass path /p{number}x*" for number in range(count)), "allow path /*"])
+    with patch.object(rule_proof, "includes", wraps=rule_proof.includes) as includes:
+        assert len(list_doubts(rules)) == count
+    return includes.call_count
+
+
+def test_the_doubts_about_starred_rules_cost_no_more_than_the_square_of_their_number():
+    assert count_comparisons(40) <= 2**2 * count_comparisons(20)

@@ -5,12 +5,11 @@ from dataclasses import replace
 import pytest
 
 from pic.model.host_kinds import SCHEMA_API
-from pic.model.plan import LiveRecord, Plan, Record
+from pic.model.plan import LiveRecord, Plan
 from pic.model.published import Known
 from pic.model.register import GoneBy, RecordEntry, Register, RegisterStatus, StateMemory
 from pic.model.snapshot import Snapshot
 from pic.planning.guard import refusals as guard
-from pic.planning.ownership import next_register
 from pic.run import plan_steps, stack_config
 from pic.settings.parse import Settings, TargetName
 from pic.targets.pangolin_api.client import naming
@@ -91,17 +90,6 @@ def test_a_record_that_this_stack_alone_has_goes(
 
 def test_the_stack_that_is_taken_over_keeps_what_this_one_does_not_ask_for() -> None:
     assert not is_removed(None, register(LIVE), None, adopt_from="copy")
-
-
-def test_a_record_that_a_run_without_state_has_left_goes_with_the_next() -> None:
-    stored, records = register(LIVE), (LiveRecord("a.lan", IP, ours=True),)
-    snapshot = Snapshot(CLUSTER, records=records, registers={"pic.prod": stored}, now=NOW)
-    plan = plan_steps.build_plan(stack_config.build("prod", SETTINGS), snapshot)
-
-    left = next_register.with_records_left(plan, stored, [Record("a.lan", IP, ())])
-
-    assert plan.register.records[LIVE.record] == GONE
-    assert is_removed(left.register.records[LIVE.record], None, LACKS)
 
 
 def test_what_stays_has_one_notice() -> None:

@@ -93,7 +93,7 @@ def test_every_annotation_is_read() -> None:
         ("domain-name", "com", IngressOptions(is_kept=True, hosts_unknown=True)),
         ("subdomain", "*", IngressOptions(is_kept=True, hosts_unknown=True)),
         ("sso", "maybe", IngressOptions(sso=True)),
-        ("block-access", "maybe", IngressOptions(block_access=True)),
+        ("block-access", "maybe", IngressOptions(block_access=True, block_by_mistake=True)),
         ("path-regex", "maybe", IngressOptions(is_kept=True)),
         ("backend-scheme", "tcp", IngressOptions(is_kept=True)),
         ("sso-roles", " , ", IngressOptions(sso=True, is_kept=True)),

@@ -190,7 +190,10 @@ def test_runs_warn_of_a_rule_that_skips_the_login(stack):
 
     for command in ("up --yes --full", "up --yes", "diff"):
         result = stack.world.ask("prod", *command.split())
-        assert (result.code, "LoginSkipped" in result.out + result.err) == (0, True), command
+        assert (result.code, "LoginSkipped" in result.out + result.err) == (
+            0 if command == "diff" else 6,
+            True,
+        ), command
     assert stack.world.ask("prod", "explain", "a.example.com").out.count("pic did not set") == 1
     assert "k8s.io/rules" not in stack.row()[1]["message"]
 

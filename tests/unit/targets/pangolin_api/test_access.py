@@ -318,7 +318,7 @@ def test_a_role_that_does_not_exist_publishes_nothing_and_keeps_no_removed_role(
 
     assert on_the_server(publisher)["roles"] == []
     for context in (refused, publisher.read_context()):
-        assert [it.reason for it in context.plan.notices] == [Reason.INVALID_ANNOTATION]
+        assert [it.reason for it in context.plan.notices] == [Reason.MISTYPED_ROLES]
 
 
 def test_a_key_that_may_not_list_roles_changes_nothing_and_names_the_action(

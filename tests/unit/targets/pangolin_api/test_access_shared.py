@@ -26,11 +26,15 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
     [
         ((MAIL, SSO), Access(emails=()), {"sso", "whitelist-emails"}),
         ((MAIL | SSO, SSO), Access(emails=()), {"whitelist-emails"}),
-        ((MAIL, ROLE), Access(roles=(), emails=()), {"sso", "sso-roles", "whitelist-emails"}),
+        (
+            (MAIL, ROLE),
+            Access(roles=(), users=(), emails=()),
+            {"sso", "sso-roles", "whitelist-emails"},
+        ),
         ((ALLOW | SSO, SSO), Access(rules=(parse_rule("pass ip 192.0.2.1"),)), {"rules"}),
         ((ALLOW | SSO, {}), Access(rules=(parse_rule("allow ip 192.0.2.1"),)), {"sso"}),
         ((MAIL, {}), Access(emails=("a@example.com",)), set()),
-        ((ROLE, SSO), Access(roles=("Member",)), set()),
+        ((ROLE, SSO), Access(roles=("Member",), users=()), set()),
     ],
 )
 def test_only_those_pass_whom_both_let_pass(

@@ -151,14 +151,15 @@ def test_a_second_ingress_does_not_keep_the_removed_user(publisher, other):
 @pytest.mark.parametrize("visibility", ["public", "private"])
 def test_the_status_names_the_user_who_is_left_out(visibility):
     with stack_with_traefik() as stack:
-        for users in (ANN, CARL):
+        # Ann loses access without her replacement, which fails that one run.
+        for users, code in ((ANN, 0), (CARL, 6), (CARL, 0)):
             stack.ingress(
                 "red/web",
                 spec={"ingressClassName": "pangolin"},
                 sso_users=users,
                 visibility=visibility,
             )
-            assert stack.up() == 0
+            assert stack.up() == code
 
         status = stack.pic("status")
 

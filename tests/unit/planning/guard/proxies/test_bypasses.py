@@ -34,7 +34,8 @@ def test_a_host_stays_behind_the_login_of_its_proxy(stack, settings, theirs):
     held = stack.held()["weakened"]
     assert says(held["reason"], "red-door")
     assert (stack.up(), stack.up(), stack.route()) == (8, 8, ("open", ADDRESS))
-    assert (stack.up(acknowledge=held["digest"]), stack.up()) == (0, 0)
+    # A Middleware that stays on the Ingress protects nothing any more, which fails each run.
+    assert [stack.up(acknowledge=held["digest"]), stack.up()] == [6 if theirs else 0] * 2
     assert stack.route() == ("open", DIRECT)
 
 
@@ -55,7 +56,7 @@ def test_a_login_counts_although_the_register_has_not_noted_it(stack, cause):
     digest = stack.held()["weakened"]["digest"]
 
     assert (stack.up(), stack.up(), stack.route()) == (8, 8, ("open", ADDRESS))
-    assert (stack.up(acknowledge=digest), stack.up(), stack.route()) == (0, 0, ("open", DIRECT))
+    assert (stack.up(acknowledge=digest), stack.up(), stack.route()) == (6, 6, ("open", DIRECT))
 
 
 def test_a_host_does_not_return_around_the_login(stack):

@@ -69,7 +69,7 @@ def test_the_offer_for_a_second_ingress_names_its_annotation(stack, name):
     stack.ingress("red/web2", **{name: "true"})
 
     assert says(stack.notices()["SharedUnapproved"], name, varying={"[0-9a-f]{16}": "DIGEST"})
-    assert (stack.up(), stack.route()) == (0, OPEN)
+    assert (stack.up(), stack.route()) == (6, OPEN)
 
 
 @pytest.mark.parametrize("key", [*LOOK_ALIKES, REGISTER, "pi.hole/register"])

@@ -51,7 +51,7 @@ def test_the_loss_warns_and_fails_the_status_until_it_is_approved(stack):
     warning = stack.notices()[LOST]
     assert says(warning, "red-door", "red/web (/)", HOST, varying=DIGESTS)
     assert stack.pic("diff", "--expect-no-changes").code == 7
-    assert (stack.up(), stack.up(), stack.route()) == (0, 0, OPEN)
+    assert (stack.up(), stack.up(), stack.route()) == (6, 6, OPEN)
     assert (stack.notices()[LOST], stack.pic("status").code) == (warning, 6)
 
     assert stack.up(acknowledge=stack.approve_through_watcher(warning.split()[-1])) == 0
@@ -273,7 +273,7 @@ def test_the_names_that_release_0_3_has_stored_show_a_loss(stack):
     assert LOST not in stack.notices()
 
     stack.exposed()
-    assert (stack.up(), LOST in stack.notices()) == (0, True)
+    assert (stack.up(), LOST in stack.notices()) == (6, True)
 
 
 @pytest.mark.parametrize(

@@ -84,11 +84,11 @@ def test_a_login_that_leaves_blocks_the_host_whatever_stays(stack, stays):
     assert (stack.up(), stack.route()) == (0, OPEN)
 
 
-def test_without_hold_that_only_warns(stack):
+def test_without_hold_that_fails_the_run_and_blocks_nothing(stack):
     stack.settings["foreignProtection"] = "warn"
     change(stack, ["bouncer", "door"], ["bouncer"])
 
-    assert (stack.up(), stack.route(), stack.pic("status").code) == (0, OPEN, 6)
+    assert (stack.up(), stack.route(), stack.pic("status").code) == (6, OPEN, 6)
 
 
 @pytest.mark.parametrize("successor", ["door", "check", "oidc"])

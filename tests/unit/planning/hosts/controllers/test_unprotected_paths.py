@@ -77,7 +77,7 @@ def test_leaving_a_proxy_can_be_approved():
 
         digest = stack.held()["weakened"]["digest"]
         assert (stack.up(), stack.up(), stack.route()) == (8, 8, ("open", ADDRESS))
-        assert (stack.up(acknowledge=digest), stack.up()) == (0, 0)
+        assert (stack.up(acknowledge=digest), stack.up()) == (6, 6)  # It still has the Middleware.
         assert stack.route() == ("open", "http://web.red.svc.cluster.local:80")
 
 

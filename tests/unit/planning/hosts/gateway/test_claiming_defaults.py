@@ -30,7 +30,12 @@ def test_a_route_overrides_a_default_that_protects_nothing() -> None:
     [
         ({"sso": "true"}, {"sso": "false"}, "login", Access()),
         ({"block_access": "true"}, {"block_access": "false"}, "blocked", Access()),
-        ({"sso_roles": "Ops"}, {"sso_roles": "Ops, Devs"}, "login", Access(roles=("Ops",))),
+        (
+            {"sso_roles": "Ops"},
+            {"sso_roles": "Ops, Devs"},
+            "login",
+            Access(roles=("Ops",), users=()),
+        ),
         (
             {"sso": "true"},
             {"rules": "- allow cidr 0.0.0.0/0"},

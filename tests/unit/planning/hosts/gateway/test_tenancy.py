@@ -179,7 +179,7 @@ def test_an_owner_who_leaves_the_gateway_keeps_the_host_and_can_close_it(stack):
 def test_the_owner_closes_the_host_by_an_ingress_that_does_not_get_it(stack, asked, part):
     stack.site.put("Ingress", "red", "a2", objects.ingress("a2", asked, 80))
 
-    assert (stack.up(), getattr(live(stack).door, part)) == (0, True)
+    assert (stack.up(), getattr(live(stack).door, part)) == (0 if asked == BLOCK else 6, True)
 
 
 @only_api

@@ -62,7 +62,7 @@ def test_a_live_host_that_gains_a_list_is_blocked_until_someone_approves_its_ret
     stack.up()
     stack.ingress("red/web2", theirs=LISTED)
     assert says(stack.notices()["AllowListBypassed"], "red/web2", "is to be blocked")
-    assert (stack.up(), stack.up(), stack.route()) == (0, 0, BLOCKED)
+    assert (stack.up(), stack.up(), stack.route()) == (6, 6, BLOCKED)
     assert "red-lan@kubernetescrd" in stack.pic("status").out
 
     stack.ingress("red/web2")

@@ -120,7 +120,7 @@ def test_lists_that_are_switched_off_are_not_asked_for():
     ],
 )
 def test_a_list_that_the_key_may_not_read_is_unread(action, part):
-    with pangolin() as (server, client):
+    with pangolin(version=V1_22) as (server, client):
         whole = everything(server, client)
         server.forbid(action)
 
@@ -237,7 +237,7 @@ def test_a_whole_host_has_the_values_of_the_single_reads(version, forbidden):
     [
         ({"sso": False}, (), 2, 1),
         ({"sso": False, "rules": (PangolinRule(1, "DROP", "PATH", "/a"),)}, (), 3, 1),
-        ({"rules": (PangolinRule(1, "DROP", "PATH", "/a"),)}, (), 4, 1),
+        ({"rules": (PangolinRule(1, "DROP", "PATH", "/a"),)}, (), 3, 1),
         ({}, ("getResourcePolicy",), 4, 2),
         ({}, ("getResourcePolicy", "listAccessTokens", *LIST_ACTIONS), 2, 4),
     ],

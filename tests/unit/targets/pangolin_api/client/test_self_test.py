@@ -253,11 +253,14 @@ def test_a_private_host_is_not_tried_without_a_newt(server: Pangolin) -> None:
     ("annotations", "features"),
     [
         ({}, []),
-        ({"sso": "true", "sso_roles": "Member"}, ["roles"]),
+        ({"sso": "true", "sso_roles": "Member"}, ["roles", "users"]),
         ({"whitelist_emails": "ann@example.com"}, ["whitelist"]),
         ({"rules": "deny path /admin"}, ["rules"]),
         ({"pincode_secret_ref": "door"}, ["PIN"]),
-        ({"visibility": "private", "sso_users": "ann@example.com"}, ["users", "private host"]),
+        (
+            {"visibility": "private", "sso_users": "ann@example.com"},
+            ["roles", "users", "private host"],
+        ),
     ],
 )
 def test_what_the_key_lacks_fails_only_if_the_stack_uses_it(
@@ -296,7 +299,8 @@ def test_ports_the_register_and_routes_count_as_use() -> None:
     settings = settings_for("http://127.0.0.1", port_policy={"prod": ("udp:5000",)})
 
     assert doctor_features.list_used_features(RawSnapshot(objects), settings) == {
-        *("roles", "private host", "private roles", "response headers", "UDP port")
+        *("roles", "users", "private host", "private roles", "private users"),
+        *("response headers", "UDP port"),
     }
 
 

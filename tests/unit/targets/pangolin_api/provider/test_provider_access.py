@@ -101,7 +101,7 @@ def test_a_refresh_takes_all_lists_from_the_policy(server: Pangolin) -> None:
 
     paths = [str(entry).partition("?")[0] for entry in server.log]
     routes = [path.partition("resource/1")[2] for path in paths if "resource/1" in path]
-    assert routes == ["", "/targets", "/policies", "/users"]
+    assert routes == ["", "/targets", "/policies"]
 
 
 def test_what_the_dashboard_changed_is_read_and_repaired(server: Pangolin) -> None:
