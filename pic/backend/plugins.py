@@ -12,6 +12,7 @@ from collections.abc import Collection, Mapping
 from pathlib import Path
 
 from pic.backend import installation
+from pic.core import temporary
 from pic.core.errors import EngineError
 
 # States have this version, so it never changes. Other packages have the same names, and the engine
@@ -82,7 +83,7 @@ def _install_launcher(package: str, script: str, environment: Mapping[str, str])
         raise EngineError(f"{failure}: there is no pulumi on PATH")
     arguments = ["plugin", "install", "resource", package, VERSION, "--exact", "--non-interactive"]
     try:
-        with tempfile.TemporaryDirectory() as folder:
+        with tempfile.TemporaryDirectory(dir=temporary.choose_folder()) as folder:
             command = [cli, *arguments, "--file", str(_write_launcher(Path(folder), script))]
             reason = installation.try_command(command, environment, timeout=120)
     except (OSError, subprocess.TimeoutExpired) as error:

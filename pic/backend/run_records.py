@@ -141,7 +141,7 @@ def _write_record(folder: Path, key: str, fields: dict[str, object]) -> Path | N
     runs = private_folder.prepare(folder) / FOLDER
     try:
         runs.mkdir(0o700, exist_ok=True)
-        handle, name = tempfile.mkstemp(".json", f"{key}-", runs)
+        handle, name = tempfile.mkstemp(".json", f"{key}-", dir=runs)
         os.close(handle)
         _append_fields(Path(name), fields)
     except OSError:

@@ -7,10 +7,10 @@ depend on a login session, as XDG_RUNTIME_DIR does: a cron job has none, and a l
 import os
 import stat
 import sys
-import tempfile
 from collections.abc import Mapping
 from pathlib import Path
 
+from pic.core import temporary
 from pic.core.errors import SettingsError
 
 VARIABLE = "PIC_RUNTIME_DIR"
@@ -21,8 +21,8 @@ _OTHERS = 0o077  # a bit such as setgid, which a volume passes on, opens it to n
 def locate_parent(environment: Mapping[str, str] = os.environ) -> Path:
     """Return the folder that holds the private folders: that of PIC_RUNTIME_DIR, or a temporary."""
     # On macOS each user has another TMPDIR, and a cron job has none.
-    temporary = "/tmp" if sys.platform == "darwin" else None  # noqa: S108 - `prepare` checks the owner
-    return Path(environment.get(VARIABLE) or temporary or tempfile.gettempdir())
+    shared = "/tmp" if sys.platform == "darwin" else None  # noqa: S108 - `prepare` checks the owner
+    return Path(environment.get(VARIABLE) or shared or temporary.choose_folder())
 
 
 def locate(environment: Mapping[str, str] = os.environ) -> Path:

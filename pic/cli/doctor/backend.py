@@ -24,7 +24,7 @@ from pic.backend import (
 from pic.backend.command import CommandResult
 from pic.backend.locks import Judge, LockOwner
 from pic.cli.doctor.project import PROJECT_FILE, CheckedStack
-from pic.core import private_folder, text_files, wording
+from pic.core import private_folder, temporary, text_files, wording
 from pic.core.json_values import as_list, as_map, as_str
 from pic.report.findings import (
     USAGE,
@@ -161,7 +161,7 @@ def _check_passphrase(context: DoctorContext, stack: str) -> Iterator[Finding]:
     """Encrypt a text with a copy of the stack file: this needs the same passphrase as a run."""
     name = "passphrase"
     # `config set` writes the stack file, so it gets a copy.
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory(dir=temporary.choose_folder()) as folder:
         copy = Path(folder) / "probe.yaml"
         file = StackFile(context.root, stack).path
         if file.exists():

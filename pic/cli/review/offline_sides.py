@@ -9,6 +9,7 @@ from functools import cache, partial
 from pathlib import Path
 
 from pic.cli.review import file_flags
+from pic.core import temporary
 from pic.core.errors import ManifestError
 from pic.model.files import FilesRead
 from pic.run.offline import side_settings
@@ -62,7 +63,7 @@ def read(
     new = _Side("branch", both.branch, replace(how, variables=after, root=str(both.branch_root)))
     if not options.render_command:
         return _read_objects_and_settings(options, environment, both, old, new)
-    with tempfile.TemporaryDirectory(prefix="pic-") as scratch:
+    with tempfile.TemporaryDirectory(prefix="pic-", dir=temporary.choose_folder()) as scratch:
         base, head = (
             _render_side(options.render_command, side, both, Path(scratch)) for side in (old, new)
         )

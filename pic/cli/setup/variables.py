@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
 from pic.cluster import listing
-from pic.core import credentials, logs, pod_wording, wording
+from pic.core import credentials, logs, pod_wording, temporary, wording
 from pic.core.errors import SettingsError
 from pic.run import stack_config
 from pic.settings.parse import Settings, parse
@@ -57,7 +57,10 @@ def enter_temporary_project(
         pod_wording.make_pod_renderer(wording.get_renderer(), environment, namespace)
     )
     values = _derive_stack_settings(namespace, pairs, environment)
-    with tempfile.TemporaryDirectory(prefix="pic-project-") as name, contextlib.chdir(name):
+    with (
+        tempfile.TemporaryDirectory(prefix="pic-project-", dir=temporary.choose_folder()) as name,
+        contextlib.chdir(name),
+    ):
         folder = Path(name)
         for entry in root.iterdir():
             if entry.name != FOLDER:

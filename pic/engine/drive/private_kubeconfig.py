@@ -14,6 +14,7 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from pic.core import temporary
 from pic.core.file_lock import try_lock
 
 _PREFIX = "pic-kubeconfig"
@@ -78,7 +79,7 @@ def _keep_folder_open(folder: Path) -> Iterator[int]:
 
 
 def _choose_parent_folder(parent: Path | None) -> Path:
-    return parent or Path(tempfile.gettempdir())
+    return parent or temporary.choose_folder()
 
 
 def _format_folder_prefix() -> str:

@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from pic.core import temporary
 from pic.core.errors import SettingsError
 from pic.snapshot.files import git
 from pic.snapshot.files.git import Repository
@@ -72,7 +73,7 @@ def open_sides(base: Sequence[str], manifests: Sequence[str]) -> Iterator[Sides]
     commit = repository.find_fork_point(base[0])
     for path in manifests:
         _require_all_files(path, repository, commit)
-    with tempfile.TemporaryDirectory(prefix="pic-") as scratch:
+    with tempfile.TemporaryDirectory(prefix="pic-", dir=temporary.choose_folder()) as scratch:
         exported = repository.export_commit(commit, _resolve_links(scratch))
         twins = [_find_exported_path(path, repository, exported) for path in manifests]
         bare = set(_find_bare_folders(twins, manifests, repository))

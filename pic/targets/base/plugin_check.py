@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import IO, cast
 
-from pic.core import process_group
+from pic.core import process_group, temporary
 from pic.report.findings import USAGE, Finding, make_failure, make_pass
 from pic.targets.base.doctor_context import DoctorContext
 
@@ -38,7 +38,7 @@ def check_provider_starts(context: DoctorContext, package: str, name: str) -> It
 
 def _try_starting_provider(file: Path, context: DoctorContext) -> str:
     """Return why the provider does not start; empty if it starts."""
-    with tempfile.TemporaryFile() as errors:
+    with tempfile.TemporaryFile(dir=temporary.choose_folder()) as errors:
         process = subprocess.Popen(  # noqa: S603 - the file of the project, without a shell
             [file],
             cwd=file.parent,

@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from pic.core import logs
+from pic.core import logs, temporary
 from pic.core.logs import Log
 from pic.model.resource_id import ResourceId
 from pic.run import watched_run
@@ -71,7 +71,7 @@ class Runs:
 
     def start(self, now: float, doubted: Collection[ResourceId] = ()) -> None:
         """Start a run, which reads these resources although the list shows no difference."""
-        folder = tempfile.TemporaryDirectory(prefix="pic-run-")
+        folder = tempfile.TemporaryDirectory(prefix="pic-run-", dir=temporary.choose_folder())
         command = self.command(Path(folder.name) / REPORT_FILE)
         environment = {**self.environment, watched_run.VARIABLE: "1"}
         process = ChildProcess(command, environment, self.log, self.wake, stdin=subprocess.PIPE)

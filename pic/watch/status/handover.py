@@ -11,6 +11,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import IO, cast
 
+from pic.core import temporary
 from pic.model.published import HostReading
 from pic.model.resource_id import ResourceId
 from pic.watch.inputs.target_reading import TargetReading
@@ -43,7 +44,7 @@ class Handover:
 @contextmanager
 def write_temporary_file(handover: Handover) -> Iterator[IO[bytes]]:
     """Yield a file to start the process with. A pipe would block until that has loaded."""
-    with tempfile.TemporaryFile() as file:
+    with tempfile.TemporaryFile(dir=temporary.choose_folder()) as file:
         pickle.dump(handover, file)
         file.seek(0)
         yield file

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from pathlib import Path
 
-from pic.core import logs
+from pic.core import logs, temporary
 from pic.core.errors import TargetError
 from pic.core.logs import Log
 from pic.watch.runner.child_process import ChildProcess
@@ -124,7 +124,7 @@ def open_page_maker(command: Command, environment: Mapping[str, str]) -> Iterato
         command: Returns the command that writes the page to a file.
         environment: The environment of that command.
     """
-    with tempfile.TemporaryDirectory(prefix="pic-page-") as folder:
+    with tempfile.TemporaryDirectory(prefix="pic-page-", dir=temporary.choose_folder()) as folder:
         maker = PageMaker(command, environment, Path(folder))
         try:
             yield maker
