@@ -7,18 +7,17 @@ supervisor ends them in both cases.
 import contextlib
 import math
 import os
-import signal
 import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 from typing import IO, TYPE_CHECKING, TypeAlias
 
-from pic.backend import installation, passphrase
+from pic.backend import installation, passphrase, stop_requests
 from pic.core import file_variables, process_group, wording
 from pic.core.errors import EngineError
 
@@ -28,13 +27,11 @@ if TYPE_CHECKING:
 OnOutput: TypeAlias = Callable[[str], object]
 
 # How late a signal may be passed on, at worst.
-SIGNAL_DELAY_SECONDS = 0.5
-# The first signal lets the engine finish its steps; the second ends it at once.
-PATIENCE_SIGNALS = 2
+SIGNAL_DELAY_SECONDS = 0.05
 # No step of pic takes so long. A CLI that prints nothing for this time hangs, as at a dead backend.
 SILENCE_SECONDS = 600.0
-# How long such a CLI then has to save its state.
-GRACE_SECONDS = 30.0
+# The supervisor then starts the CLI with SIGINT ignored. `stop_requests` says why.
+_SHIELDED = "PIC_SHIELDED"
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,7 +62,7 @@ class Command:
     Unlike the API's own command, it starts no extra process that reads the version.
 
     Attributes:
-        interrupted: Whether a signal was passed on to an engine.
+        interrupted: Whether a signal has asked pic to stop during a command.
         code: The exit code of the last command.
     """
 
@@ -107,22 +104,31 @@ class Command:
             EngineError: It printed nothing for `SILENCE_SECONDS`, and was stopped.
         """
         supervised = (sys.executable, "-I", "-S", process_group.SUPERVISOR, str(os.getpid()))
-        environment = {**self._environment, **additional_env, "PULUMI_AUTOMATION_API": "true"}
-        process = subprocess.Popen(
-            [*supervised, self.command, "--non-interactive", *args],
-            cwd=cwd,
-            env=file_variables.hide_in_environment(environment, Path(cwd)),
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.PIPE,
-            encoding="utf-8",
-            errors="replace",
-            # A terminal's Ctrl-C then reaches only this process, which passes it on.
-            start_new_session=True,
-        )
-        with process, self._forward_signals(process):
-            out, err, has_hung = _read_output(process, on_output, on_error)
+        environment = {
+            **self._environment,
+            **additional_env,
+            "PULUMI_AUTOMATION_API": "true",
+            _SHIELDED: "true",
+        }
+        requests = stop_requests.StopRequests()
+        with (
+            requests.collect_signals(),
+            subprocess.Popen(
+                [*supervised, self.command, "--non-interactive", *args],
+                cwd=cwd,
+                env=file_variables.hide_in_environment(environment, Path(cwd)),
+                stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.PIPE,
+                encoding="utf-8",
+                errors="replace",
+                # A terminal's Ctrl-C then reaches only this process, which passes it on.
+                start_new_session=True,
+            ) as process,
+        ):
+            out, err, has_hung = _read_output(process, requests, on_output, on_error)
             self.code = process.wait()
+        self.interrupted |= requests.count > 0
         if has_hung and self.code:
             raise EngineError(
                 f"pulumi {args[0]} printed nothing for {SILENCE_SECONDS:g} s, so pic stopped it."
@@ -131,36 +137,12 @@ class Command:
             )
         return CommandResult(self.code, out, err)
 
-    @contextlib.contextmanager
-    def _forward_signals(self, process: "subprocess.Popen[str]") -> Iterator[None]:
-        """Pass signals on: the first two ask the engine to stop, the third ends it."""
-        count = 0
-
-        def forward_signal(*_: object) -> None:
-            nonlocal count
-            count += 1
-            self.interrupted = True
-            if count > PATIENCE_SIGNALS:
-                process.terminate()
-            else:
-                process_group.interrupt(process)
-
-        # Python allows only the main thread to set signal handlers.
-        if threading.current_thread() is not threading.main_thread():
-            yield
-            return
-        handlers = {
-            number: signal.signal(number, forward_signal) for number in process_group.STOP_SIGNALS
-        }
-        try:
-            yield
-        finally:
-            for number, handler in handlers.items():
-                signal.signal(number, handler)
-
 
 def _read_output(
-    process: "subprocess.Popen[str]", on_output: OnOutput | None, on_error: OnOutput | None
+    process: "subprocess.Popen[str]",
+    requests: stop_requests.StopRequests,
+    on_output: OnOutput | None,
+    on_error: OnOutput | None,
 ) -> tuple[str, str, bool]:
     """Read both streams to their ends, line by line; also return whether the process has hung."""
     out: list[str] = []
@@ -177,18 +159,18 @@ def _read_output(
             else:
                 lines.append(line)
 
-    streams = (err, process.stderr, on_error), (out, process.stdout, on_output)
+    on_event = on_output and requests.watch_events(on_output)
+    streams = (err, process.stderr, on_error), (out, process.stdout, on_event)
     threads = [
         threading.Thread(target=read_stream, args=arguments, daemon=True) for arguments in streams
     ]
     for thread in threads:
         thread.start()
-    # Python runs a signal handler when a blocking call returns or is interrupted. A signal that
-    # arrives just before the call is handled at its end, so the call is kept short.
     while reading := [thread for thread in threads if thread.is_alive()]:
         reading[0].join(SIGNAL_DELAY_SECONDS)
         now = time.monotonic()
-        if now - stopped > GRACE_SECONDS:
+        requests.pass_on(process, now)
+        if now - stopped > stop_requests.GRACE_SECONDS:
             process.terminate()
         elif now - heard > SILENCE_SECONDS and stopped == math.inf:
             stopped = now

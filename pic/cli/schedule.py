@@ -12,10 +12,12 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from pic.backend import location, stores
+from pic.backend.stop_requests import StopRequests
 from pic.cli import common, main
+from pic.cli.deploy import deploying
 from pic.cluster import listing
 from pic.cluster.stored_state import StoredState, make_state_name
-from pic.core import private_folder, runner_commands, wording
+from pic.core import private_folder, runner_commands, temporary, wording
 from pic.core.errors import PicError, SettingsError
 from pic.run import stack_config
 from pic.settings.stack_file import PROJECT, shorten_stack_name
@@ -37,7 +39,11 @@ def run(argv: Sequence[str], environment: MutableMapping[str, str]) -> int:
     try:
         with ExitStack() as held:
             held.enter_context(_use_runner_temp(environment))
-            folder = Path(held.enter_context(tempfile.TemporaryDirectory(prefix="pic-")))
+            folder = Path(
+                held.enter_context(
+                    tempfile.TemporaryDirectory(prefix="pic-", dir=temporary.choose_folder())
+                )
+            )
             _write_kubeconfig(folder, environment)
             _check_backend(options.state_namespace, environment)
             if options.state_namespace:
@@ -132,11 +138,14 @@ def _restore_and_save_state(
     # With these, Pulumi would give the checkpoint another name.
     for compression in ("PULUMI_DIY_BACKEND_GZIP", "PULUMI_DIY_BACKEND_ZSTD"):
         environment.pop(compression, None)
-    try:
-        yield
-    finally:
-        if file.exists() and file.read_bytes() != before:
-            stored.write(file.read_bytes())
+    # Without a handler, SIGTERM would end the job between the run and the saving of its state.
+    with deploying.handle_stop_signals():
+        try:
+            yield
+        finally:
+            with StopRequests().collect_signals():
+                if file.exists() and file.read_bytes() != before:
+                    stored.write(file.read_bytes())
 
 
 def _read_committed_checkpoint(name: str, environment: MutableMapping[str, str]) -> bytes | None:

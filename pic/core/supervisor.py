@@ -13,6 +13,9 @@ its session, so its caller must start it in a session of its own.
 
 If the variable PIC_RUN_RECORD names a file, the program adds a line with its pid and its start to
 that file before it begins: whoever finds a lock of this program later can tell whether it runs.
+
+If the variable PIC_SHIELDED is set, the program starts with SIGINT ignored. It then reacts to that
+signal only while it has a handler of its own, and never dies of it.
 """
 
 import contextlib
@@ -34,6 +37,7 @@ Mask = tuple[int, ...]
 # The parent and the session of each process.
 Table = dict[int, tuple[int, int]]
 RECORD = "PIC_RUN_RECORD"
+SHIELDED = "PIC_SHIELDED"
 # How late a supervisor that is no subreaper notices an end, at worst.
 POLL_SECONDS = 0.02
 PS = "/bin/ps"
@@ -43,8 +47,9 @@ def main(arguments: list[str], calls: "SystemCalls") -> None:
     """Run the program and exit with its exit code, or with 128 and the number of its signal."""
     parent = int(arguments[0])
     program = arguments[1:]
-    # A handler and not SIG_IGN: a program inherits ignored signals, but no handlers.
-    signal.signal(signal.SIGINT, lambda *_: None)
+    # A program inherits ignored signals, but no handlers.
+    is_shielded = os.environ.pop(SHIELDED, "")
+    signal.signal(signal.SIGINT, signal.SIG_IGN if is_shielded else lambda *_: None)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
     # Without this, a parent that ignores SIGCHLD would keep it from ever arriving.
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)

@@ -1,17 +1,21 @@
 """Tests `pic up`, `drift` and `preview` with the real engine."""
 
+import itertools
 import json
 import os
 import signal
+import threading
 from pathlib import Path
 
 import pytest
 
+from dev.controlplane.proxy import Proxy
 from pic.backend.state import parse as read_state
 from pic.engine.outcome.events import describe_counts
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.policies import denied
 from tests.engine.processes import is_pic, only
+from tests.engine.proxy import is_create
 from tests.engine.recorder import Recorder, record
 from tests.engine.stage import Stage
 from tests.support.facts import mentions
@@ -183,22 +187,32 @@ def test_an_unreachable_system_has_its_own_exit_code(stage: Stage) -> None:
 
 
 def test_a_signal_ends_a_run_cleanly_and_only_one_of_two_later_runs_finishes_it(
-    stage: Stage, tmp_path: Path
+    strict_stage: Stage, proxy: Proxy, tmp_path: Path
 ) -> None:
-    words = [f"h{number}" for number in range(120)]
+    stage, words = strict_stage, [f"h{number}" for number in range(120)]
     for start in range(0, 120, 20):
         stage.ingress(f"web-{start}", *words[start : start + 20])
     command = (str(stage.workspace.python), "-m", "pic", "up", "--stack", stage.name)
     report = tmp_path / "report.json"
+    creations, is_signalled = itertools.count(), threading.Event()
+
+    def hold_back(request):
+        """Let five creations pass, so that the run cannot end before the signal."""
+        if is_create(request) and "pangolinresources" in request.path and next(creations) >= 5:
+            is_signalled.wait(60)
+
+    proxy.rule = hold_back
     with stage.workspace.start(*command, "--report", str(report), stderr=-1) as process:
         until_moment(lambda: len(stage.objects()) >= 5, "a few objects exist")
         os.kill(only(stage, is_pic), signal.SIGTERM)
+        is_signalled.set()
         _, errors = process.communicate(timeout=60)
 
     live = set(stage.identities())
     # An unexpected error has the same exit code, but writes no report.
     assert process.returncode == 1, errors
     assert json.loads(report.read_text())["error"] in errors
+    assert "saved what was done" in errors
     # Objects whose creation was in flight are live but not in the state; the next run adopts them.
     assert set(stage.remembered) <= live
     assert len(live) - len(stage.remembered) <= PARALLEL_STEPS

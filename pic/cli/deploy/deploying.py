@@ -245,8 +245,7 @@ def handle_stop_signals() -> Iterator[None]:
         yield
     except KeyboardInterrupt as error:
         raise InterruptedRunError(
-            "The run was interrupted between two steps. pic has saved what it did. Run the"
-            " command again to finish"
+            "The run was interrupted between two steps. Run the command again to finish"
         ) from error
     finally:
         logs.end_progress()

@@ -335,10 +335,8 @@ class _SettingsCheck:
     options: argparse.Namespace
     environment: Mapping[str, str]
     current: tuple[str, StackConfig]
-    stamp: tuple[int, ...] = ()
-
-    def __post_init__(self) -> None:
-        self.stamp = self.read_stamp()
+    # The file may have changed since `current` was read, so the first call reads it again.
+    stamp: tuple[int, ...] | None = None
 
     def __call__(self) -> bool:
         before = self.stamp

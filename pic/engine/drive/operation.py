@@ -112,7 +112,7 @@ class Runner:
             yield {**self.engine.environment, "KUBECONFIG": str(path)}
 
     def _check_outcome(self, outcome: Outcome, stderr: str) -> None:
-        self.engine.check_interrupted()
+        self.engine.check_interrupted(stderr)
         if self.engine.command.code == 0 and not outcome.is_understood:
             raise EngineError(
                 "pic could not read the events of the engine, which may have changed hosts. Run"

@@ -3,6 +3,8 @@
 import contextlib
 import json
 import os
+import re
+import signal
 from collections.abc import Callable, Collection, Iterator, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field
@@ -26,7 +28,7 @@ from pic.backend.locks import Judge
 from pic.backend.obstacles import Obstacles
 from pic.backend.state import StackState
 from pic.cluster.pinned import Pinned
-from pic.core import private_folder
+from pic.core import private_folder, wording
 from pic.core.errors import EngineError, InterruptedRunError, LockedError
 from pic.core.file_lock import try_lock
 from pic.core.json_values import MalformedError, Raw, as_map
@@ -34,6 +36,10 @@ from pic.engine.drive import private_kubeconfig
 from pic.engine.outcome.events import Outcome
 
 NO_STACK = 6  # the exit code of the CLI if the backend has no such stack
+# An engine that stops on request reports that in an event, and has no error of its own.
+_FAILURE = re.compile(r"^(?:error|panic): (?!\w+ cancell?ed$)(.*)", re.MULTILINE)
+# The exit codes of a supervisor whose CLI has died of a signal, or that has died itself.
+_KILLED = {code for number in signal.Signals for code in (128 + number, -number)}
 # The outputs of a stack, which are None if the backend has no such stack, and its obstacles.
 _Summary = tuple[Raw | None, Obstacles]
 
@@ -225,7 +231,7 @@ class Stack:
     def _run_cli_once(self, arguments: tuple[str, ...]) -> CommandResult:
         command = [*arguments, "--stack", self.stack]
         result = self.command.run(command, str(self.root), {"PULUMI_SKIP_UPDATE_CHECK": "true"})
-        self.check_interrupted()
+        self.check_interrupted(result.stderr)
         if result.code != 0:
             self.check_passphrase_and_damage(result.stderr)
         return result
@@ -261,12 +267,20 @@ class Stack:
         if diagnosis := obstacles.diagnose_complaint(self.stack, complaint):
             raise EngineError(": ".join(diagnosis))
 
-    def check_interrupted(self) -> None:
-        """Raise an error if a signal has stopped the CLI."""
-        if self.command.interrupted:
+    def check_interrupted(self, complaint: str) -> None:
+        """Raise an error if a signal has asked pic to stop; `complaint` is the CLI's stderr."""
+        if not self.command.interrupted:
+            return
+        failure = _FAILURE.search(complaint)
+        if not failure and self.command.code not in _KILLED:
             raise InterruptedRunError(
                 "interrupted: the engine has stopped and saved what was done. Run again to finish"
             )
+        reason = failure[1] if failure else "it was killed"
+        raise InterruptedRunError(
+            f"interrupted: the engine has not confirmed that its state is saved ({reason}). Run"
+            f" {wording.format_command('up')} again, which imports what the state lacks"
+        )
 
 
 def _parse_cli_json(output: str) -> Raw:

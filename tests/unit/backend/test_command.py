@@ -2,6 +2,7 @@
 
 import os
 import signal
+import sys
 import threading
 from collections.abc import Callable
 from pathlib import Path
@@ -30,6 +31,17 @@ def make_command(tmp_path: Path) -> MakeCommand:
         return Command({**os.environ, "PATH": path, **variables})
 
     return make_command
+
+
+def with_handler(handler, then="while True: signal.pause()"):
+    """Return a CLI that handles SIGINT. A shell cannot trap a signal that starts ignored."""
+    program = (
+        "import itertools, os, signal, subprocess, sys; count = itertools.count(1)\n"
+        f"signal.signal(signal.SIGINT, lambda *_: {handler})\n"
+        'child = subprocess.Popen(["sleep", "20"], start_new_session=True)\n'
+        f"print(child.pid, flush=True)\n{then}"
+    )
+    return f"exec {sys.executable} -u -c '{program}'"
 
 
 def output_of(result: CommandResult) -> tuple[int, str, str]:
@@ -76,7 +88,7 @@ def test_each_line_is_passed_on_at_once(make_command: MakeCommand, tmp_path: Pat
 def test_a_signal_asks_the_engine_to_stop_and_ends_its_remaining_processes(
     make_command: MakeCommand, tmp_path: Path, number: signal.Signals
 ) -> None:
-    command = make_command(f"trap 'echo stopped; exit 255' INT\n{WAITS}")
+    command = make_command(with_handler('print("stopped") or sys.exit(255)'))
     handlers = [signal.getsignal(number) for number in (signal.SIGINT, signal.SIGTERM)]
     lines: list[str] = []
 
@@ -95,7 +107,7 @@ def test_a_signal_asks_the_engine_to_stop_and_ends_its_remaining_processes(
 def test_the_third_signal_ends_an_engine_that_does_not_stop(
     make_command: MakeCommand, tmp_path: Path
 ) -> None:
-    command = make_command(f"n=0\ntrap 'n=$((n+1)); echo $n' INT\n{WAITS}")
+    command = make_command(with_handler("print(next(count))"))
     lines: list[str] = []
 
     def on_line(line: str) -> None:
@@ -106,6 +118,53 @@ def test_the_third_signal_ends_an_engine_that_does_not_stop(
 
     assert (lines[1:], command.code) == (["1", "2"], 128 + signal.SIGTERM)
     assert is_gone(int(lines[0]))
+
+
+def signal_on_error(count, then=lambda: None):
+    """Return a reader of stderr that sends this process some stop signals."""
+
+    def on_error(_):
+        for number in (signal.SIGTERM, signal.SIGINT)[:count]:
+            os.kill(os.getpid(), number)
+        then()
+
+    return on_error
+
+
+def test_a_signal_waits_until_the_engine_has_printed_an_event(make_command, tmp_path):
+    fifo = tmp_path / "fifo"
+    os.mkfifo(fifo)
+    engine = with_handler('print("stopped") or sys.exit(255)')
+    command = make_command(f"echo starting >&2; read -r word < fifo\n{engine}")
+    lines = []
+
+    command.run(["up"], str(tmp_path), {}, lines.append, signal_on_error(1, lambda: write(fifo)))
+
+    assert (lines[1:], command.code, command.interrupted) == (["stopped"], 255, True)
+
+
+def write(fifo):
+    fifo.write_text("go on\n")
+
+
+def test_a_command_without_a_handler_survives_the_signal_and_finishes(make_command, tmp_path):
+    command = make_command("kill -INT 0; echo saving >&2; echo saved")
+
+    result = command.run(["stack", "import"], str(tmp_path), {}, None, signal_on_error(1))
+
+    assert (result.stdout, command.code, command.interrupted) == ("saved\n", 0, True)
+
+
+@pytest.mark.parametrize(("count", "grace"), [(2, 30), (1, 0)])
+def test_an_engine_that_hangs_at_its_start_can_be_stopped(
+    make_command, tmp_path, monkeypatch, count, grace
+):
+    monkeypatch.setattr("pic.backend.stop_requests.GRACE_SECONDS", grace)
+    command = make_command("echo starting >&2; exec sleep 20")
+
+    command.run(["up"], str(tmp_path), {}, print, signal_on_error(count))
+
+    assert (command.code, command.interrupted) == (128 + signal.SIGTERM, True)
 
 
 @pytest.mark.linux
@@ -149,14 +208,12 @@ def test_the_error_for_a_missing_cli_names_the_next_step(tmp_path: Path) -> None
     assert says(caught.value, "pulumi", "PATH", "pic init --install-pulumi")
 
 
-@pytest.mark.parametrize(
-    "script", [f"trap 'exit 1' INT\n{WAITS}", f"trap '' INT\n{WAITS}"], ids=["exits", "ignores"]
-)
+@pytest.mark.parametrize("script", [with_handler("sys.exit(1)"), WAITS], ids=["exits", "ignores"])
 def test_a_command_that_stays_silent_is_stopped_even_if_it_ignores_the_request(
     make_command: MakeCommand, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, script: str
 ) -> None:
     monkeypatch.setattr("pic.backend.command.SILENCE_SECONDS", 0)
-    monkeypatch.setattr("pic.backend.command.GRACE_SECONDS", 0)
+    monkeypatch.setattr("pic.backend.stop_requests.GRACE_SECONDS", 0)
 
     with pytest.raises(EngineError) as raised:
         make_command(script).run(["up"], str(tmp_path), {})

@@ -338,3 +338,13 @@ def test_a_deleted_stack_file_changes_nothing(tmp_path: Path) -> None:
     file.path.unlink()
 
     assert (untouched, same_settings, other_settings, changed()) == (False, False, True, False)
+
+
+@pytest.mark.usefixtures("api")
+def test_an_edit_while_the_watcher_starts_is_seen(tmp_path):
+    words = ["watch", "--stack", "prod"]
+    options = main.build_parser(words).parse_args(words)
+    current = common.load_deployable_stack(options, {})
+    StackFile(tmp_path, "prod").write_settings({"events": False})
+
+    assert watch._SettingsCheck(options, {}, current)()  # noqa: SLF001

@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import re
+import signal
 import socket
 import subprocess
 import sys
@@ -222,9 +223,28 @@ def test_an_interrupted_run_is_reported_as_interrupted_however_the_engine_ended(
         )
     ]
 
-    [(kind, message)] = set(errors)
-    assert kind is InterruptedRunError
-    assert says(message)
+    assert [kind for kind, _ in errors] == [InterruptedRunError] * 3
+    assert says([message for _, message in errors])
+
+
+@pytest.mark.parametrize(
+    ("code", "complaint", "is_saved"),
+    [
+        (0, "", True),
+        (255, "", True),
+        (255, "warning: a new version is available\nerror: update canceled", True),
+        (255, "error: writing snapshot: the bucket does not answer", False),
+        (2, "panic: runtime error", False),
+        (128 + signal.SIGTERM, "", False),
+        (128 + signal.SIGKILL, "", False),
+    ],
+)
+def test_an_interrupted_run_is_called_saved_only_if_the_engine_has_saved(code, complaint, is_saved):
+    cli = FakeCli(CliAnswer("", complaint, code=code, interrupted=True))
+
+    kind, message = error_of(lambda: make_engine(cli).up(empty_program))
+
+    assert (kind, "saved what was done" in message) == (InterruptedRunError, is_saved)
 
 
 HOLD = """

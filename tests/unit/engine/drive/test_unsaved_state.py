@@ -34,7 +34,7 @@ def deploy(monkeypatch, tmp_path, events):
         runtime_folder=tmp_path,
         command=SimpleNamespace(code=1),
         on_progress=lambda _: None,
-        check_interrupted=lambda: None,
+        check_interrupted=lambda _: None,
     )
     engine.check_passphrase_and_damage = lambda it: Stack.check_passphrase_and_damage(engine, it)
     with pytest.raises(EngineError, match="free space") as raised:
