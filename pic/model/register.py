@@ -229,6 +229,8 @@ class HostEntry(HostOrPort):
             dashboard in their place, during a hold or while the host is kept; else None.
         cut_lists: The roles, users and addresses that an administrator has taken off pic's lists in
             the dashboard, while their return waits. For rules, it has pic's whole former list.
+        opened_at: When `pic:autoApprove` let the host lose its login, which counts towards the
+            limit on such losses (`guard.explicit_edits`); empty once it has a login again.
 
     pic writes the register before it writes the host to Pangolin. That write is unconfirmed until a
     run has seen it complete. If it fails, the next fields tell pic's leftovers from edits by
@@ -242,6 +244,7 @@ class HostEntry(HostOrPort):
         former_annotations: The annotations before the write, if `pic:autoApprove` has approved the
             write. With them, the next run sees the same edit and can approve it again.
         dropped_denials: The `deny` rules in Pangolin that the write was to remove.
+        dropped_login: Whether the write was to turn off the host's single sign-on.
         rules_while_open: pic's rules before the write, if the write was to give a public host its
             first password or allow list; else None.
 
@@ -297,6 +300,8 @@ class HostEntry(HostOrPort):
     opened_behind_block: bool = False
     displaced_rules: tuple[AccessRule, ...] | None = None
     cut_lists: Access = NO_ACCESS
+    dropped_login: bool = False
+    opened_at: str = ""
 
     def index_member_ids(self, part: Part) -> dict[str, str]:
         """Return the id of each role or of each user by its name; an unknown id is empty."""
@@ -367,6 +372,10 @@ class HostEntry(HostOrPort):
     def has_temporary_block(self, *, is_confirmed: bool) -> bool:
         """Say whether pic blocks the host for a hold, or may have failed to lift such a block."""
         return self.is_blocked_by_guard or (self.reopened and not is_confirmed)
+
+    def has_leftover_login(self, *, is_confirmed: bool) -> bool:
+        """Say whether a live single sign-on is one that pic's last write has failed to turn off."""
+        return self.dropped_login and not is_confirmed
 
     @property
     def own_rules(self) -> tuple[AccessRule, ...] | None:

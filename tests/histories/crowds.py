@@ -1,7 +1,8 @@
 """Checks the seventh invariant for the limit of `pic:autoApprove: explicit`.
 
-The setting removes the login of at most five hosts in one run. More than that are a *crowd*. Each
-of its hosts stays held until it is approved or undone, and does not count in later runs.
+The setting removes the login of at most five hosts within a day. The hosts of a run that would
+exceed that are a *crowd*. Each stays held until it is approved or undone, and does not count in
+later runs. This judge has no clock, so `test_explicit_edits` checks the length of that day.
 """
 
 from tests.histories.holds import limit
@@ -20,6 +21,8 @@ class Crowds:
         # The hosts that may be in a crowd, and those that may have been before this run.
         self._possible, self._earlier = set(), set()
         self._approved, self._before = set(), {}
+        # The hosts whose login the setting may have removed in earlier runs.
+        self._opened, self._candidates = set(), set()
 
     def may_hold(self, host):
         return host in self._possible
@@ -32,7 +35,8 @@ class Crowds:
             if self._describe_change(host) != change or not self._needs_setting(host):
                 del self._sure[host]
         counted = candidates - self._sure.keys()
-        if len(counted) > MOST_HOSTS:
+        self._candidates = counted
+        if len(counted | self._opened) > MOST_HOSTS:
             self._possible |= counted
 
     def _describe_change(self, host):
@@ -58,6 +62,8 @@ class Crowds:
         opened = set(filter(self._has_lost_login, filter(self._needs_setting, WORDS)))
         if len(opened) > MOST_HOSTS + other_limit:
             self._report(opened, "too many hosts lose their login in one run")
+        # A run that fails may have written only the register.
+        self._opened |= set(filter(self._has_lost_login, WORDS)) if is_done else self._candidates
         self._report(opened & self._sure.keys(), "a host of a crowd does not stay held")
         counted = set(filter(self._needs_setting, plain)) - self._earlier
         if len(counted) > max(MOST_HOSTS, other_limit):

@@ -418,7 +418,31 @@ def test_more_than_five_logins_wait_and_do_not_count_later(lab):
     edit_many(lab, "l", SSO, autoApprove="none")
     lab.site.lose_state("prod")
     assert (len(edit_many(lab, "qrstu", NO_SSO).held), list_public(lab)) == (4, "kqrstu")
+    lab.site.pause(hours=24)
     assert (len(edit_many(lab, "l", NO_SSO).held), list_public(lab)) == (4, "klqrstu")
+
+
+def test_a_slow_rollout_opens_five_hosts_and_the_next_waits_however_long(lab):
+    edit_many(lab, "klmnopq", SSO)
+
+    codes = [edit_many(lab, word, NO_SSO).code for word in "klmno"]
+    lab.site.pause(hours=23)
+    sixth = edit_many(lab, "p", NO_SSO)
+    assert (codes, set(sixth.held), list_public(lab)) == ([0] * 5, {host("p")}, "klmno")
+
+    lab.site.pause(hours=1)
+    assert (set(edit_many(lab, "q", NO_SSO).held), list_public(lab)) == ({host("p")}, "klmnoq")
+    lab.up("--acknowledge", digest(sixth, host("p")))
+    assert list_public(lab) == "klmnopq"
+
+
+def test_a_host_that_has_its_login_again_or_was_approved_does_not_count(lab):
+    edit_many(lab, "klmnopq", SSO)
+    edit_many(lab, "klmno", NO_SSO)
+    edit_many(lab, "k", SSO)
+    lab.up("--acknowledge", digest(edit_many(lab, "p", {}), host("p")))
+
+    assert (edit_many(lab, "q", NO_SSO).code, list_public(lab)) == (0, "lmnopq")
 
 
 def test_only_logins_that_the_setting_would_remove_count(lab):

@@ -34,7 +34,7 @@ from pic.model.formats import SWITCH_IMPLIED, SWITCH_OFF, SWITCH_ON, Standing
 from pic.model.ingress import Ingress
 from pic.model.marks import FlagMark
 from pic.model.plan import LiveResource, Resource
-from pic.model.register import AccessAnnotations, hash_source
+from pic.model.register import AccessAnnotations, has_expired, hash_source
 from pic.planning.desired import Desired
 from pic.planning.guard import (
     access_annotations,
@@ -195,9 +195,19 @@ class ExplicitEdits:
             if FlagMark.MANY_LOGINS in host.entry.marks:
                 objections[host.id] = PlainObjection.MANY_LOGINS
         counted = [host.id for host in losing_login if objections[host.id] is None]
-        if len(counted) > MOST_LOGINS:
+        if counted and len({*counted, *self._find_recently_opened()}) > MOST_LOGINS:
             objections |= dict.fromkeys(counted, PlainObjection.MANY_LOGINS)
         return [replace(change, objection=objections[change.subject.id]) for change in widenings]
+
+    def _find_recently_opened(self) -> set[str]:
+        """Return the hosts whose login the setting has removed within `pic:removalWindow`."""
+        memory = self._request.memory
+        window = self._request.settings.removal_window
+        return {
+            entry.host
+            for entry in memory.register.hosts.values()
+            if entry.opened_at and not has_expired(entry.opened_at, memory.now, window)
+        }
 
     def select_passing_with_empty_rules(self, held: Sequence[GuardedChange]) -> set[GuardedChange]:
         """Return the held changes of rules that would pass if the owner wrote `rules: "[]"`.

@@ -12,13 +12,14 @@ from dataclasses import dataclass, replace
 from enum import Enum, auto
 from typing import assert_never
 
+from pic.core import wording
 from pic.model.access_control.access import AccessRule
 from pic.model.notices import Misplaced, Ref
 from pic.planning.guard.access_annotations import BLOCK, SSO
 from pic.planning.sources.annotations import MOST_SHOWN
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 
-# How many hosts may lose their login in one run by `pic:autoApprove` alone.
+# How many hosts may lose their login within `pic:removalWindow` by `pic:autoApprove` alone.
 MOST_LOGINS = 5
 
 
@@ -155,7 +156,8 @@ def describe_objection(objection: Objection) -> str:  # noqa: C901, PLR0911, PLR
         case PlainObjection.SECOND_NAME:
             return "the host would be a public second name"
         case PlainObjection.MANY_LOGINS:
-            return f"more than {MOST_LOGINS} hosts were to lose their login in one run"
+            window = wording.name_setting("removalWindow")
+            return f"more than {MOST_LOGINS} hosts were to lose their login within {window}"
         case PlainObjection.SHARED_POLICY:
             return "a shared policy in Pangolin decides who gets in"
         case PlainObjection.LOSES_OTHER_LOGIN:

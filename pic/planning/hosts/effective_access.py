@@ -99,12 +99,13 @@ def compute_approved_policy(
     # in place of another one.
     live_specs = [live.spec.policy for live in objects]
     is_stand_in = entry.withheld and entry.policy.has_login
+    is_own_login = is_stand_in or entry.has_leftover_login(is_confirmed=is_confirmed)
     is_guards_block = entry.has_temporary_block(is_confirmed=is_confirmed)
     widest = replace(
         set_by_pic.with_unmanaged_from(in_force),
         enabled=in_force.enabled,
         private=set_by_pic.private or in_force.private,
-        sso=set_by_pic.sso or (not is_stand_in and any(policy.sso for policy in live_specs)),
+        sso=set_by_pic.sso or (not is_own_login and any(policy.sso for policy in live_specs)),
         blocked=set_by_pic.blocked
         or (not is_guards_block and any(policy.blocked for policy in live_specs)),
     )

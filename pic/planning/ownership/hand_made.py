@@ -49,7 +49,8 @@ def find_access(live: LiveResource, memory: Memory) -> AccessPolicy:
     # A hold may have copied a login or rules from the dashboard into the entry. `unmanaged` lists
     # them, so they still count as hand-made.
     copied = entry.unmanaged
-    has_own_login = entry.sso and not copied.sso
+    is_left_over = entry.has_leftover_login(is_confirmed=memory.is_confirmed(live.host))
+    has_own_login = is_left_over or (entry.sso and not copied.sso)
     # Two other logins are not hand-made either. A private host, which only VPN clients reach,
     # always has one. And a `withheld` host, which pic blocks during a hold, may have got one from
     # pic in place of a protection that pic cannot write.

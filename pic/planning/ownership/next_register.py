@@ -76,9 +76,14 @@ _UNVERSIONED = (
     "former_annotations",
     "former_sources",
     "dropped_denials",
+    "dropped_login",
+    "opened_at",
     "rules_while_open",
     "displaced_rules",
     "cut_lists",
+)
+_get_write_notes = attrgetter(
+    "last_move", "reopened", "former_annotations", "dropped_denials", "dropped_login"
 )
 # Returns the fields of an entry whose change raises its serial.
 _CONTENT_GETTERS = {
@@ -154,6 +159,7 @@ class RegisterBuilder:
         unclear_requirements: The hosts whose annotation `require-login` is invalid or misspelt.
         bypasses: The fields `second_name_of` and `bypassed` of each live host that has them.
         opened_behind_blocks: The hosts whose entry gets `opened_behind_block`.
+        auto_opened: The hosts whose login `pic:autoApprove` lets this run remove.
         displaced_rules: The value of `HostEntry.displaced_rules`, for each host that has one.
     """
 
@@ -183,6 +189,7 @@ class RegisterBuilder:
     unclear_requirements: Collection[str] = ()
     bypasses: Mapping[str, tuple[str, Barrier]] = field(default_factory=dict)
     opened_behind_blocks: Collection[str] = ()
+    auto_opened: Collection[str] = ()
     displaced_rules: Mapping[str, Rules] = field(default_factory=dict)
     foreign_records: Collection[str] = ()
 
@@ -253,7 +260,7 @@ class RegisterBuilder:
             is_protected = bool(lives) and not write_notes.is_seen_unprotected(lives[0])
             if not (is_protected and self.memory.is_confirmed(old.host)):
                 return new
-        elif not (old.last_move or old.reopened or old.former_annotations or old.dropped_denials):
+        elif not any(_get_write_notes(old)):
             return new
         # An entry of an earlier release gains its annotations, and otherwise stays as stored.
         old = replace(old, annotations=old.annotations or new.annotations)
@@ -263,6 +270,7 @@ class RegisterBuilder:
             reopened=False,
             former_annotations={},
             dropped_denials=(),
+            dropped_login=False,
             rules_while_open=None,
         )
         return old if new == cleared else new
@@ -363,6 +371,7 @@ class RegisterBuilder:
             opened_behind_block=host in self.opened_behind_blocks,
             displaced_rules=self.displaced_rules.get(host),
             cut_lists=resource.cut_lists,
+            opened_at="" if spec.policy.has_login else self._find_opening_time(host),
         )
         if registered and lives and lives[0].is_observed:
             is_confirmed = self.memory.is_confirmed(host)
@@ -374,6 +383,13 @@ class RegisterBuilder:
         ):
             return self._without_edits(entry, old, resource)
         return entry
+
+    def _find_opening_time(self, host: str) -> str:
+        """Return when `pic:autoApprove` removed the login of a host; empty if it has not."""
+        if host in self.auto_opened:
+            return self.memory.now
+        old = self.memory.register.hosts.get(host)
+        return old.opened_at if old else ""
 
     def _reopens(self, host: str) -> bool:
         """Say whether this run lifts pic's temporary block, or an earlier try is unconfirmed."""

@@ -2,10 +2,11 @@
 
 pic first writes the host's entry in the register, its record of what it has deployed, and then the
 live host in Pangolin. That write is unconfirmed until a run has seen it complete. If it fails, the
-entry and the host differ, and the next run needs two notes to tell why:
+entry and the host differ, and the next run needs three notes to tell why:
 
 - `dropped_denials` has the `deny` rules that the write was to remove. Without it, a leftover rule
   would look like one that someone has added since, and its removal would need an approval.
+- `dropped_login` says the same of the host's single sign-on.
 - `rules_while_open` says that the write was to give a public host its first password or allow list.
   Without it, a password that Pangolin has refused would look like one that the host has lost.
 """
@@ -30,9 +31,13 @@ def with_notes(
     """
     dropped = _list_dropped_denials(entry, old, live, is_confirmed=is_confirmed)
     open_rules = _find_rules_while_open(entry, old, live, is_confirmed=is_confirmed)
-    if not dropped and open_rules is None:
+    had_login = old.sso or old.has_leftover_login(is_confirmed=is_confirmed)
+    drops_login = had_login and not entry.sso and bool(live.spec.http.sso)
+    if not (dropped or drops_login) and open_rules is None:
         return entry
-    return replace(entry, dropped_denials=dropped, rules_while_open=open_rules)
+    return replace(
+        entry, dropped_denials=dropped, dropped_login=drops_login, rules_while_open=open_rules
+    )
 
 
 def _list_dropped_denials(
