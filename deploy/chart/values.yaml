@@ -23,7 +23,6 @@ pangolin:
 # Without pangolin.url, the settings choose the targets, unless you list them in targets:
 #   tunnelNamespace and defaultTunnel   an operator of Pangolin
 #   piholeUrl and piholeTargetIp        Pi-hole, with the password in the Secret pihole.secret
-# For a single team, set both tenants: one and maxWeakened: 0, or a lost login needs no approval.
 # The permissions, the open ports and the IngressClasses follow from the settings.
 # The values pangolin and site replace the settings pangolinUrl, pangolinOrg, pangolinCa and
 # defaultTunnel. The register is always in the namespace of the release. A second release in one

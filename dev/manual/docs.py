@@ -36,11 +36,10 @@ _ANNOTATIONS = {
     "ports": "tcp-ports udp-ports",
 }
 _SETTINGS = {
-    "common": "targets pangolinUrl pangolinOrg defaultTunnel registerNamespace autoApprove"
-    " foreignProtection",
+    "common": "targets pangolinUrl pangolinOrg defaultTunnel registerNamespace autoApprove",
     "sources": "ingressClasses namespaces sources gateways controllers",
     "pangolin": "defaultLogin readSecrets hostPolicy portPolicy addressPolicy takeOver"
-    " ingressStatus pangolinCa",
+    " ingressStatus pangolinCa foreignProtection",
     "pihole": "piholeUrl piholeTargetIp piholeTakeOver piholeCa piholeServerName",
     "advanced": "clusterId stackId adoptFrom context kubeconfig clusterDomain events"
     " tunnelClassMapping domains backendScheme allowExternalName clusterSites"

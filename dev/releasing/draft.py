@@ -42,8 +42,7 @@ helm install pic oci://{charts}/pic --version {version} --namespace pic --wait \
   --set pangolin.url=https://pangolin.example.com \\
   --set pangolin.apiUrl=https://api.example.com \\
   --set pangolin.org=acme \\
-  --set settings.autoApprove=explicit \\
-  --set settings.foreignProtection=hold
+  --set settings.autoApprove=explicit
 ```
 
 ## Next steps

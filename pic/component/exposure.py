@@ -167,17 +167,15 @@ class Exposure(pulumi.ComponentResource):
             path_routing: Set it to trusted if your operator can send the paths of one host to
                 different backends. pic then stops warning about them. Allowed: warn or trusted.
             foreign_protection: What pic does with a public host that relies on another controller's
-                login or allow list, such as nginx's auth-url, which Pangolin does not apply. If
-                this is not set, pic refuses a new host, and closes a new path or blocks a host that
-                is already public. warn exposes both, and ignore does so without a warning. hold is
-                stricter than the default. See migrating.md#protection-that-pangolin-does-not-apply.
-                Allowed: warn, hold or ignore.
+                protection, such as nginx's auth-url, which Pangolin does not apply. With hold, pic
+                refuses a new host, and closes a new path or blocks a host that is already public.
+                warn exposes both, and ignore does so without a warning. See
+                migrating.md#protection-that-pangolin-does-not-apply. Allowed: warn, hold or ignore.
             operator_limit: The number of PangolinResources beyond which pic warns that the Pangolin
                 operator does not find all of them in Pangolin. 0 means that there is no limit.
             tenants: Whether pic protects the hosts of one namespace from the others. With many, a
-                host moves to another namespace only if you approve. With one, hosts move freely,
-                and can also lose their login without approval. Set max_weakened to 0 to prevent
-                that loss. See settings.md#one-team. Allowed: many or one.
+                host moves to another namespace only if you approve. With one, hosts move freely.
+                Allowed: many or one.
             register_namespace: The namespace of the register, which is pic's record of which
                 namespace owns which host. Empty means tunnel_namespace. See
                 concepts.md#the-register. Allowed: a namespace name.
@@ -201,8 +199,7 @@ class Exposure(pulumi.ComponentResource):
                 merely missing. See approvals.md#deploy-deliberate-edits-without-approval. Allowed:
                 none or explicit.
             max_weakened: The number of hosts that may lose protection, such as their login, in one
-                run without approval. The default is 0. If tenants is one, the default is the limit
-                on removals, which is normally 5 hosts or 20 percent.
+                run without approval.
             max_moves: The number of hosts that one run may move to another namespace without
                 approval. A move that host_policy permits does not count. The default is 0. If
                 tenants is one, there is no limit by default.

@@ -103,6 +103,7 @@ class ComponentReader:
             self._read_run_context(config, transport, request), past.state, RunMode.COMPONENT
         )
         context = final.context
+        context.check_target()
         # Not earlier, since only the state may know why Pangolin does not answer.
         _refuse_unread_targets(context.unread_targets)
         for message in describe_unused_sources(request.objects, final.requested):

@@ -276,7 +276,7 @@ class Reason(StrEnum):
         "An annotation of another controller, a policy or client certificate of a Gateway, or the"
         " load balancer of a Service restricts access to the host or port. Pangolin does not apply"
         " that restriction, so the host or port would be public. By default, pic refuses a new host"
-        " or port that would lose a login or an allow list. On a public host that is already"
+        " or port that would lose such a restriction. On a public host that is already"
         " exposed, a source without a live path gets its paths closed. If the source has a live"
         " path, a login or an allow list blocks the host, and any other protection fails pic"
         " status. With pic:foreignProtection set to warn, pic exposes them all.",
@@ -543,17 +543,6 @@ class Reason(StrEnum):
         " annotations there. For a TCP or UDP port, annotate the Service. If the object is not"
         " meant for pic, remove pic's annotations, or set the annotation"
         " pangolin.ingress.k8s.io/enabled to false.",
-    )
-    OPENED_UNAPPROVED = _declare_warning(
-        "OpenedUnapproved",
-        "The host loses a protection, such as its login, and pic deploys that without your"
-        " approval. That happens because pic:tenants has the value `one`, and pic:maxWeakened is"
-        " not set.",
-        lambda: (
-            "If that was a mistake, restore the annotation. To have such changes held,"
-            f" set {wording.name_setting('maxWeakened')} to 0. To allow them without this warning,"
-            " set it to a higher number."
-        ),
     )
     ORGANIZATION_NOT_FOUND = _declare_warning(
         "OrganizationNotFound",

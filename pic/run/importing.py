@@ -109,7 +109,6 @@ def propose_import(
             "pangolinUrl": settings.pangolin_url,
             "pangolinOrg": settings.pangolin_org,
             "defaultTunnel": _choose_default_tunnel(org.published, named_sites, destinations.sites),
-            "foreignProtection": "hold",
         }
         first = {key: value for key, value in first.items() if value}
         request = replace(request, given={**first, **request.given})

@@ -25,6 +25,7 @@ from pic.targets import registry as targets
 from pic.targets.base.interface import StatusRequest
 
 LOST = "has lost access without its replacement"
+_UNVERIFIED = "not known to be protected"
 
 
 def list_findings(
@@ -71,6 +72,18 @@ def list_losses(notices: Iterable[Notice]) -> list[Block]:
     ]
 
 
+def list_unverified_gains(notices: Iterable[Notice]) -> list[Block]:
+    """Return a block for each existing host that a plan asks an operator to protect.
+
+    The operator reports success even if the login or the block reaches only a copy of the host.
+    """
+    return [
+        Block("!", notice.host, _UNVERIFIED, details=(format_sentence(notice.message),))
+        for notice in notices
+        if notice.reason is Reason.TARGET_CANNOT and notice.ends_with_run and notice.host
+    ]
+
+
 def find_new_outages(context: RunContext, base_plans: Iterable[Plan]) -> dict[str, list[str]]:
     """Return the mistakes of each host that a branch blocks, unless its base does so too."""
     blocked = _select_planned_blocks(context.plan)
@@ -113,7 +126,7 @@ def _awaits_operator(risk: HostProblem) -> bool:
 
 
 def _build_risk_block(row: StatusRow, risks: Sequence[HostProblem]) -> Block:
-    label = "not known to be protected"
+    label = _UNVERIFIED
     if any(problem.risk is Risk.NOT_IN_FORCE for problem in risks):
         label = "not protected as asked"
     details = tuple(format_sentence(problem.text) for problem in risks if problem.text)

@@ -9,7 +9,8 @@ from dataclasses import dataclass, field, replace
 
 from pic.backend.state import StackState
 from pic.cluster.listing import Transport
-from pic.core.errors import TargetError
+from pic.core import wording
+from pic.core.errors import SettingsError, TargetError
 from pic.model.access_control.policy import refuses_everyone
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice
@@ -71,6 +72,22 @@ class RunContext:
     def memory(self) -> Memory:
         """The memory of earlier runs, from the register and the state in the snapshot."""
         return plan_steps.build_memory(self.config, self.snapshot)
+
+    def check_target(self) -> None:
+        """Refuse to deploy for an operator that nobody has named, and that can expose nothing.
+
+        Raises:
+            SettingsError: The stack has no `pic:targets`, no namespace for tunnels and no object.
+        """
+        if self.config.names_targets or self.settings.has_tunnel_namespace or self.size:
+            return
+        name = wording.name_setting
+        problem = (
+            f"{name('targets')} is not set, which means an operator, and {name('tunnelNamespace')}"
+            f" does not say where its tunnels are. For Pangolin's Integration API, set"
+            f" {name('targets')} to pangolin-api. For an operator, set {name('tunnelNamespace')}"
+        )
+        raise SettingsError([problem])
 
     @property
     def size(self) -> int:

@@ -17,12 +17,15 @@ from pic.run import projects, pulumi_keys
 from pic.settings import other_sources
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import PROJECT, StackFile, list_stacks, shorten_stack_name
+from pic.settings.targets import TargetName
 from pic.targets import registry as targets
 
 if TYPE_CHECKING:
     from pic.backend.components import ComponentRecord
 
 OFFLINE_STACK = "offline"
+# Whoever gives a setting that only the operator has, has named the operator.
+_OPERATOR_SETTINGS = frozenset({"resourceSchema", "tunnelNamespace", "tunnelNamespaces"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,6 +37,7 @@ class StackConfig:
         remarks: Notices about the settings themselves.
         sources: The only Ingresses and HTTPRoutes that count; None for all.
         protects_only: Whether to plan only what keeps visitors out, as a refused run does.
+        names_targets: False if a deployment has the operator only because `pic:targets` is unset.
     """
 
     settings: Settings
@@ -42,6 +46,7 @@ class StackConfig:
     remarks: tuple[Notice, ...]
     sources: frozenset[Ref] | None = None
     protects_only: bool = False
+    names_targets: bool = True
 
     @property
     def cluster_warnings(self) -> list[Notice]:
@@ -139,7 +144,10 @@ def load(
     Raises:
         SettingsError: The settings are wrong. The message lists every problem.
     """
-    settings, remarks = parse(read_unparsed_settings(root, stack, pairs), environment)
+    values = read_unparsed_settings(root, stack, pairs)
+    if not stack and _OPERATOR_SETTINGS.isdisjoint(values):
+        values.setdefault("targets", TargetName.PANGOLIN_API)
+    settings, remarks = parse(values, environment)
     if stack:
         keys = pulumi_keys.read_keys(root, stack)
         remarks += pulumi_keys.compare_keys(keys, settings, environment)
@@ -170,7 +178,8 @@ def build_for_component(record: "ComponentRecord", pairs: Sequence[str] = ()) ->
         SettingsError: The settings are wrong.
     """
     settings, remarks = parse({**record.settings, **parse_overrides(pairs)}, {})
-    return replace(build(record.identity, settings, remarks), sources=record.sources)
+    config = build(record.identity, settings, remarks)
+    return replace(config, sources=record.sources, names_targets="targets" in record.settings)
 
 
 def load_for_deployment(
@@ -209,7 +218,7 @@ def load_for_deployment(
         raise SettingsError(problems)
     keys = pulumi_keys.read_keys(Path.cwd(), stack, of_engine)
     remarks += pulumi_keys.compare_keys(keys, settings, environment)
-    return build(stack, settings, remarks)
+    return replace(build(stack, settings, remarks), names_targets="targets" in values)
 
 
 def _describe_missing_cluster_id(stack: str) -> str:

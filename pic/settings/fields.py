@@ -266,15 +266,16 @@ class Settings:
         "Set it to trusted if your operator can send the paths of one host to different backends."
         " pic then stops warning about them.",
     )
-    # None lies between WARN and HOLD. `pic.planning.hosts.foreign_protection` has that rule.
-    foreign_protection: ForeignProtection | None = setting(
-        None,
-        Values(allow_empty(make_enum_reader(ForeignProtection), None), "warn, hold or ignore"),
-        "What pic does with a public host that relies on another controller's login or allow list,"
-        " such as nginx's auth-url, which Pangolin does not apply. If this is not set, pic refuses"
-        " a new host, and closes a new path or blocks a host that is already public. warn"
-        " exposes both, and ignore does so without a warning. hold is stricter than the default."
-        " See migrating.md#protection-that-pangolin-does-not-apply.",
+    foreign_protection: ForeignProtection = setting(
+        ForeignProtection.HOLD,
+        Values(
+            allow_empty(make_enum_reader(ForeignProtection), ForeignProtection.HOLD),
+            "warn, hold or ignore",
+        ),
+        "What pic does with a public host that relies on another controller's protection, such as"
+        " nginx's auth-url, which Pangolin does not apply. With hold, pic refuses a new host, and"
+        " closes a new path or blocks a host that is already public. warn exposes both, and ignore"
+        " does so without a warning. See migrating.md#protection-that-pangolin-does-not-apply.",
     )
     operator_limit: int = setting(
         20,
@@ -285,12 +286,8 @@ class Settings:
     tenants: Tenants = setting(
         Tenants.MANY,
         Values(make_enum_reader(Tenants), "many or one"),
-        lambda: (
-            "Whether pic protects the hosts of one namespace from the others. With many, a host"
-            " moves to another namespace only if you approve. With one, hosts move freely, and can"
-            f" also lose their login without approval. Set {wording.name_setting('maxWeakened')} to"
-            " 0 to prevent that loss. See settings.md#one-team."
-        ),
+        "Whether pic protects the hosts of one namespace from the others. With many, a host moves"
+        " to another namespace only if you approve. With one, hosts move freely.",
     )
     register_namespace: str = setting(
         "",
@@ -352,14 +349,11 @@ class Settings:
         " user, without approval. It still holds a change if a protection is merely missing. See"
         " approvals.md#deploy-deliberate-edits-without-approval.",
     )
-    max_weakened: int | None = setting(
-        None,
-        _OPTIONAL_NUMBER,
-        lambda: (
-            "The number of hosts that may lose protection, such as their login, in one run"
-            f" without approval. The default is 0. If {wording.name_setting('tenants')} is one, the"
-            " default is the limit on removals, which is normally 5 hosts or 20 percent."
-        ),
+    max_weakened: int = setting(
+        0,
+        Values(allow_empty(readers.parse_whole_number, 0), _WHOLE_NUMBER.allowed),
+        "The number of hosts that may lose protection, such as their login, in one run without"
+        " approval.",
     )
     max_moves: int | None = setting(
         None,
@@ -731,6 +725,11 @@ class Settings:
     def given_digests(self) -> frozenset[str]:
         """The digests in `pic:acknowledge`. The setting stays a text, as messages quote it."""
         return frozenset(self.acknowledge.split(",")) - {""}
+
+    @property
+    def has_tunnel_namespace(self) -> bool:
+        """Whether a setting says where the operator's tunnels are."""
+        return bool(self.tunnel_namespace or self.tunnel_namespaces)
 
     @property
     def has_proxies(self) -> bool:

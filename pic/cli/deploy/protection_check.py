@@ -106,6 +106,8 @@ def _read_and_check(
     else:
         found = list(record.findings_before)
     hosts = found + _build_loss_blocks(record)
+    if record.is_audit and record.context:
+        hosts += protection_findings.list_unverified_gains(record.context.plan.notices)
     unread = [str(failure) for failure in survey.context.plan.unread]
     if hosts or unread:
         return ProtectionCheck(hosts, _make_error(hosts, unread))

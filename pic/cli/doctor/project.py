@@ -7,7 +7,6 @@ from pathlib import Path
 
 from pic.cli import foreign
 from pic.cli.project_files import environment_folder, job_checks, requirements
-from pic.cli.setup import tenants
 from pic.core import yaml_text
 from pic.core.json_values import Raw, as_map
 from pic.core.text import format_count
@@ -115,7 +114,6 @@ def read_stack(context: DoctorContext) -> tuple[CheckedStack, list[Finding]]:
         keys = pulumi_keys.read_keys(context.root, name)
         for notice in pulumi_keys.compare_keys(keys, settings, context.environment):
             yield make_warning("stack", notice.message, "")
-        yield from tenants.examine(settings)
         for problem in job_checks.list_schedule_problems(file):
             yield make_warning("schedule", problem.cause, _as_remedy(problem.cure))
 

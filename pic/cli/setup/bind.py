@@ -21,7 +21,6 @@ from pic.cli.setup import (
     readiness,
     register,
     target,
-    tenants,
     tunnels,
 )
 from pic.cluster import listing
@@ -151,7 +150,6 @@ def bind_stack(  # noqa: PLR0913 - the last six are optional
     advice = [
         *target.list_advice(settings),
         *controllers.list_advice(settings),
-        *tenants.list_advice(settings),
     ]
     for notice in pulumi_keys.compare_keys(keys, settings, environment):
         advice += ["", f"Warning: {notice.message}."]
@@ -203,16 +201,25 @@ def _choose_target(
     *,
     is_asked: bool,
 ) -> Mapping[str, object]:
+    """Return the settings that name the target of a new stack; none for a stored one.
+
+    Raises:
+        SettingsError: A script has named no target.
+    """
+    # The operator may have hosts of a stack that is bound already: moving them is a migration.
+    if settings.cluster_id:
+        return {}
     if pihole := target.offer_pihole(settings, ask):
         return pihole
+    # A variable must not take a stack away from the operator that a flag names.
+    if settings.has_tunnel_namespace and "pangolinUrl" not in given:
+        return target.OPERATOR
     has_operator = not any(_find_missing_crds(transport))
-    # The operator may have hosts of a stack that is bound already: moving them is a migration.
-    if settings.cluster_id and has_operator:
-        return {}
-    # A variable must not take a stack away from the operator that a flag or a script relies on.
-    if settings.tunnel_namespace or (not is_asked and tunnels.read(transport, settings)):
-        settings = replace(settings, pangolin_url="")
-    return target.offer(given, settings, ask, has_operator=has_operator)
+    if chosen := target.offer(given, settings, ask, has_operator=has_operator):
+        return chosen
+    if not is_asked:
+        raise SettingsError([target.UNNAMED])
+    return target.OPERATOR if has_operator else {}
 
 
 def write_stack_file(  # noqa: PLR0913 - the last nine are optional
@@ -255,6 +262,7 @@ def write_stack_file(  # noqa: PLR0913 - the last nine are optional
     with_tunnels = _with_chosen_settings(settings, chosen)
     needed = () if found is None else tunnels.describe_open_choice(found, with_tunnels)
     is_new = not file.is_set_up()
+    asks_at_terminal = ask if is_asked else None
     is_asked = is_asked and is_new
     stored = file.read_settings() if file.path.exists() else {}
     given = {**stored, **overrides}
@@ -262,11 +270,9 @@ def write_stack_file(  # noqa: PLR0913 - the last nine are optional
         of_target = review.problems or review.unchecked
         why = _describe_missing_target() if crds else needed or of_target
         return _make_unwritten_result({**overrides, **chosen}, why)
-    chosen.update(
-        _choose_register_namespace(
-            file, transport, with_tunnels, ask, is_asked=is_asked, has_job=has_job
-        )
-    )
+    if not settings.register_namespace:
+        namespace = register.choose_namespace(file, transport, with_tunnels, asks_at_terminal)
+        chosen["registerNamespace"] = namespace
     # Flags that leave nothing to ask come from a script, even if it has a terminal.
     is_interview = is_asked and bool(asked or stored)
     values: dict[str, object] = {**overrides, "clusterId": cluster_id}
@@ -275,7 +281,7 @@ def write_stack_file(  # noqa: PLR0913 - the last nine are optional
     values.update(chosen)
     settings = _with_chosen_settings(settings, chosen)
     # The namespace of a job is among the steps to which the user has yet to agree.
-    may_create = is_asked and not has_job
+    may_create = is_new and not has_job
     created = (
         register.create_usual_namespace(transport, choose_register_namespace(settings))
         if may_create
@@ -287,14 +293,8 @@ def write_stack_file(  # noqa: PLR0913 - the last nine are optional
         *_find_missing_permissions(transport, settings),
         *_check_register_namespace(transport, settings, has_job=has_job),
     ]
-    is_unasked = is_new and not is_interview
-    offers_api = not (needed or crds)
-    defaults = _explain_defaults(given, settings, offers_api=offers_api) if is_unasked else []
     # Last, so that an error of the cluster leaves no file behind.
-    lines = [*created, *_write_settings(file, values), *defaults]
-    # At a terminal pic has chosen the best place, and the role of a job reaches any namespace.
-    if not (is_asked or has_job):
-        lines += register.list_advice(chosen.get("registerNamespace", ""))
+    lines = [*created, *_write_settings(file, values)]
     if needed and not settings.cluster_id:
         # A stack that was bound before may have hosts, and moving those is a migration.
         needed = [*needed, *_suggest_integration_api()]
@@ -310,36 +310,11 @@ def write_stack_file(  # noqa: PLR0913 - the last nine are optional
 def _choose_first_settings(
     given: Mapping[str, object], settings: Settings, ask: Ask, *, is_interview: bool
 ) -> dict[str, object]:
-    """Return the id for a stack that has none, and the stricter settings that a user is offered."""
+    """Return the id for a stack that has none, and the setting that a user is offered."""
     values: dict[str, object] = {"stackId": secrets.token_hex(8)}
-    # A script or an existing stack may rely on the defaults, which are less strict.
     if is_interview and settings.capabilities.hosts:
-        values["foreignProtection"] = given.get("foreignProtection", "hold")
         values.update(auto_approve.choose(given, ask))
     return values
-
-
-def _explain_defaults(
-    given: Mapping[str, object], settings: Settings, *, offers_api: bool
-) -> list[str]:
-    """Say how a new stack differs from one for which pic has asked, and how to change that."""
-    lines = []
-    if "targets" not in given and settings.pangolin_url:
-        cause = "the cluster has a PangolinTunnel"
-        if "tunnelNamespace" in given:
-            cause = "you named a namespace for tunnels"
-        lines += ["", f"pic chose the operator in spite of PANGOLIN_URL, because {cause}."]
-        if offers_api:
-            lines += _suggest_integration_api()
-    if "foreignProtection" not in given and settings.capabilities.hosts:
-        lines += [
-            "",
-            "pic asked no questions, so it left"
-            f" {wording.name_setting('foreignProtection')} unset.",
-            "To refuse a new public host whenever its protection is in doubt, run:",
-            f"  {wording.format_stack_command('init')} --config foreignProtection=hold",
-        ]
-    return lines
 
 
 def _check_deployable(
@@ -435,30 +410,6 @@ def _suggest_integration_api() -> Sequence[str]:
     )
 
 
-def _choose_register_namespace(  # noqa: PLR0913 - the last two say who runs pic, and for whom
-    file: StackFile,
-    transport: Transport,
-    settings: Settings,
-    ask: Ask,
-    *,
-    is_asked: bool,
-    has_job: bool,
-) -> Mapping[str, str]:
-    """Return the setting for the register, unless the stack has it or it stays open."""
-    if settings.register_namespace:
-        return {}
-    if is_asked:
-        of_project = register.find_shared_namespace(
-            file, listing.read_cluster_id(transport, settings)
-        )
-        namespace = register.choose_at_terminal(transport, settings, ask, of_project=of_project)
-    elif has_job:
-        namespace = register.choose_for_job(transport, settings, ask)
-    else:
-        namespace = register.choose_namespace(transport, settings, ask)
-    return {"registerNamespace": namespace} if namespace else {}
-
-
 def _describe_missing_target() -> Sequence[Line]:
     return (
         "pic needs the URL of Pangolin's Integration API, or an operator in the cluster.",
@@ -519,15 +470,10 @@ def _find_missing_permissions(transport: Transport, settings: Settings) -> Itera
 def _check_register_namespace(
     transport: Transport, settings: Settings, *, has_job: bool
 ) -> Iterator[str]:
-    if not (namespace := choose_register_namespace(settings)):
-        yield (
-            "a namespace for the register, which records who owns which host. Choose one in"
-            f" which only the platform team can write: {wording.format_stack_command('init')}"
-            f" --register-namespace {register.DEFAULT}"
-        )
-    elif has_job and register.is_absent(transport, namespace):
+    namespace = choose_register_namespace(settings)
+    if has_job and register.is_absent(transport, namespace):
         return
-    elif (finding := register.examine(transport, namespace)).is_failure:
+    if (finding := register.examine(transport, namespace)).is_failure:
         yield f"{finding.message}: {finding.remedy}"
 
 

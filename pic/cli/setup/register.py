@@ -28,47 +28,62 @@ Only the platform team should be able to write them. pic's own roles for
 pipelines and pods need the namespace pic.
 Namespace for the register: """
 ELSEWHERE = """Other stacks have their registers in {}.
-Stacks respect each other's hosts only if their registers share a namespace.
-"""
+Stacks respect each other's hosts only if their registers share a namespace."""
 BINDINGS = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"
 _DEPLOYING_ACCOUNTS = ("pic-up", "pic-watch")
 
 
-def choose_at_terminal(
-    transport: Transport, settings: Settings, ask: Ask, *, of_project: str = ""
+def choose_namespace(
+    file: StackFile, transport: Transport, settings: Settings, ask: Ask | None
 ) -> str:
-    """Return the namespace for a new stack, which also suits a later schedule or watcher.
+    """Return the namespace for a stack that names none. It suits a later schedule or watcher too.
 
     pic asks only about a namespace that a tenant may control. The usual one need not exist yet.
 
     Args:
+        file: The stack's file, in a project that may have other stacks.
         transport: The connection to the cluster.
-        settings: The settings of the new stack.
-        ask: Asks the user.
-        of_project: Where the project's other stacks of this cluster have their registers.
+        settings: The settings of the stack.
+        ask: Asks the user; None in a script.
+
+    Raises:
+        SettingsError: A script would have to answer a question.
     """
-    if of_project:
-        return of_project
+    # A bound stack without the setting has its register in the namespace of its tunnels.
+    if settings.cluster_id and settings.tunnel_namespace:
+        return settings.tunnel_namespace
+    if shared := _find_shared_namespace(file, listing.read_cluster_id(transport, settings)):
+        return shared
+    namespace, doubt = _propose_namespace(transport, settings)
+    if not doubt:
+        return namespace
+    if ask is None:
+        remedy = "Name one in which only the platform team can write, as in --register-namespace"
+        raise SettingsError([f"the register needs a namespace. {doubt} {remedy} {namespace}"])
+    question = f"{doubt}\n{QUESTION}[{namespace}] "
+    return ask_for_setting(ask, question, "registerNamespace") or namespace
+
+
+def _propose_namespace(transport: Transport, settings: Settings) -> tuple[str, str]:
+    """Return the best namespace, and a sentence on why a person must confirm it, if one must."""
     other = settings.tunnel_namespace or DEFAULT
     is_new = is_absent(transport, USUAL_NAMESPACE)
     if not _may_write(transport, USUAL_NAMESPACE) or (
         is_new and not _may_create_namespace(transport)
     ):
-        return ask_for_setting(ask, f"{QUESTION}[{other}] ", "registerNamespace") or other
+        return other, f"You may not write in the usual namespace, {USUAL_NAMESPACE}."
     if _may_write(transport, other) and _has_registers(transport, settings):
-        return other
+        return other, ""
     places = _fetch_register_namespaces(transport)
     # Any tenant can label a ConfigMap, so such a namespace is named, but is never the default.
-    elsewhere = "" if USUAL_NAMESPACE in places else ", ".join(places)
-    is_trusted = is_new or settings.tenants is Tenants.ONE or _has_accounts(transport)
-    if is_trusted and not elsewhere:
-        return USUAL_NAMESPACE
-    lead = ELSEWHERE.format(elsewhere) if elsewhere else ""
-    question = f"{lead}{QUESTION}[{USUAL_NAMESPACE}] "
-    return ask_for_setting(ask, question, "registerNamespace") or USUAL_NAMESPACE
+    if places and USUAL_NAMESPACE not in places:
+        return USUAL_NAMESPACE, ELSEWHERE.format(", ".join(places))
+    if is_new or settings.tenants is Tenants.ONE or _has_accounts(transport):
+        return USUAL_NAMESPACE, ""
+    return USUAL_NAMESPACE, f"The namespace {USUAL_NAMESPACE} exists, and may belong to a tenant."
 
 
-def find_shared_namespace(file: StackFile, cluster_id: str) -> str:
+def _find_shared_namespace(file: StackFile, cluster_id: str) -> str:
     """Return the namespace that a project's other stacks of a cluster share; empty if none."""
     places = set()
     for name in list_stacks(file.root):
@@ -79,6 +94,7 @@ def find_shared_namespace(file: StackFile, cluster_id: str) -> str:
             continue
         if other.cluster_id == cluster_id:
             places.add(choose_register_namespace(other))
+    places.discard("")
     return places.pop() if len(places) == 1 else ""
 
 
@@ -97,71 +113,6 @@ def create_usual_namespace(transport: Transport, namespace: str) -> Sequence[str
     subject = job_objects.JobObject(job_objects.NAMESPACE, namespace, "", {})
     job_steps.apply_step(transport, job_steps.JobStep(job_steps.JobAction.CREATE, subject))
     return (f"created the namespace {namespace}, where pic records who owns which host",)
-
-
-def choose_namespace(transport: Transport, settings: Settings, ask: Ask) -> str:
-    """Return the namespace for a script or an existing stack that names none; empty if open."""
-    if _suits_shipped_roles(transport, settings):
-        default = USUAL_NAMESPACE
-    elif settings.tunnel_namespace:
-        return settings.tunnel_namespace
-    elif settings.capabilities.objects:
-        # It follows the tunnels, once their namespace is known.
-        return ask_for_setting(ask, QUESTION, "registerNamespace")
-    else:
-        default = DEFAULT
-    return ask_for_setting(ask, f"{QUESTION}[{default}] ", "registerNamespace") or default
-
-
-def choose_for_job(transport: Transport, settings: Settings, ask: Ask) -> str:
-    """Return the namespace for a stack whose job gets its account there. It need not exist yet.
-
-    Raises:
-        SettingsError: Nobody has said that the usual namespace is safe for the job's token.
-    """
-    if _is_beside_tunnels(settings) or _has_registers(transport, settings):
-        return choose_namespace(transport, settings, ask)
-    if answer := ask_for_setting(ask, f"{QUESTION}[{USUAL_NAMESPACE}] ", "registerNamespace"):
-        return answer
-    if not (is_absent(transport, USUAL_NAMESPACE) or _has_accounts(transport)):
-        problem = (
-            f"namespace {USUAL_NAMESPACE} exists, and whoever can read its Secrets would get the"
-            " job's token"
-        )
-        remedy = f"If only the platform team can, add --register-namespace {USUAL_NAMESPACE}"
-        raise SettingsError([f"{problem}. {remedy}. Otherwise name another namespace there"])
-    return USUAL_NAMESPACE
-
-
-def list_advice(namespace: str) -> Sequence[str]:
-    """Return how to move a register that pic's roles do not reach."""
-    if namespace in ("", USUAL_NAMESPACE):
-        return ()
-    return (
-        "",
-        f"pic records who owns which host in ConfigMaps in {namespace}.",
-        f"Its roles for pipelines and pods allow that only in the namespace {USUAL_NAMESPACE}.",
-        f"If you will use those roles, run this before the first {wording.name_deployer()}:",
-        f"  kubectl create namespace {USUAL_NAMESPACE}",
-        f"  {wording.format_stack_command('init')} --register-namespace {USUAL_NAMESPACE}",
-    )
-
-
-def _suits_shipped_roles(transport: Transport, settings: Settings) -> bool:
-    """Say whether the register belongs where the roles of deploy/ may write it."""
-    if _is_beside_tunnels(settings):
-        return False
-    other = settings.tunnel_namespace or DEFAULT
-    if not _may_write(transport, USUAL_NAMESPACE):
-        return False
-    if not _may_write(transport, other):
-        return True
-    return _has_accounts(transport) and not _has_registers(transport, settings)
-
-
-def _is_beside_tunnels(settings: Settings) -> bool:
-    """Say whether the stack has its register already, in the namespace of its tunnels."""
-    return bool(settings.cluster_id and settings.tunnel_namespace)
 
 
 def _has_registers(transport: Transport, settings: Settings) -> bool:

@@ -9,6 +9,7 @@ from pic.settings.parse import Settings
 from pic.targets.base.setup import NEEDED, Ask, ask_for_setting
 
 PANGOLIN_API = {"targets": ["pangolin-api"]}
+OPERATOR = {"targets": ["pangolin"]}
 API_QUESTION = f"""pic can use Pangolin's Integration API, or the operator in this cluster.
 {operators.FAILURE}.
 The Integration API is recommended. Only it supports passwords, roles, rules and
@@ -22,6 +23,10 @@ PIHOLE_QUESTION = """pic can keep DNS records in the Pi-hole at {}.
 Should this stack do only that, and expose nothing through Pangolin? [Y/n] """
 _AGAIN = "Correct the answer, or press Enter to keep it."
 FLAGS = "--pangolin-url URL --pangolin-org ID"
+UNNAMED = (
+    f"a new stack needs a target. For Pangolin's Integration API, add {FLAGS}. For an operator,"
+    " add --tunnel-namespace NAMESPACE"
+)
 
 
 def offer_pihole(settings: Settings, ask: Ask) -> dict[str, object]:
@@ -29,8 +34,7 @@ def offer_pihole(settings: Settings, ask: Ask) -> dict[str, object]:
     names_pangolin = (
         settings.pangolin_url
         or settings.pangolin_org
-        or settings.tunnel_namespace
-        or settings.tunnel_namespaces
+        or settings.has_tunnel_namespace
         or settings.default_tunnel != Settings().default_tunnel
     )
     if settings.cluster_id or names_pangolin or not settings.pihole_url:

@@ -3,12 +3,10 @@
 import argparse
 import sys
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import replace
 from difflib import get_close_matches
 
 from pic.cli import common
 from pic.cli.review import file_flags, file_summary, reporting
-from pic.cli.review.offline_target import choose_target
 from pic.cli.views.status_view import find_guard_refusal
 from pic.cli.watcher import finding
 from pic.core import wording
@@ -87,7 +85,6 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     stack_status = explanation_inputs.read_status(
         config, reporting.prepare_sources(options, environment)
     )
-    stack_status = replace(stack_status, context=choose_target(options, stack_status.context))
     explainer = explanation_inputs.build_explainer(stack_status.context)
     common.check_snapshot(options, explainer.snapshot.cluster_id)
     if about and config.sources is not None and about not in config.sources:

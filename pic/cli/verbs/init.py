@@ -80,10 +80,9 @@ def add(verbs: common.Verbs) -> None:
         " namespace pic, and changes nothing in Pangolin.\n\n"
         "You can repeat the command. It keeps your files, and stores the settings of its flags,"
         " including --config, in stacks/Pulumi.NAME.yaml.\n\n"
-        "In a script, pic asks nothing. For the settings that it proposes at a terminal, add"
-        " --config autoApprove=explicit and --config foreignProtection=hold. With --pangolin-url"
-        " and --pangolin-org, it chooses the Integration API even if the cluster has an"
-        " operator.\n\n"
+        "In a script, pic asks nothing. Name the target with --pangolin-url and --pangolin-org, or"
+        " an operator with --tunnel-namespace. For the setting that pic proposes at a terminal, add"
+        " --config autoApprove=explicit.\n\n"
         "pic exits with code 5 if it cannot use the cluster or Pangolin. Code 0 does not mean that"
         " the stack is ready, because a script may add the API key, the operator's tunnel or a"
         " working Pi-hole later. pic then says what is left to do. To check a stack in a script,"
@@ -163,15 +162,13 @@ def _add_rare_flags(verb: argparse.ArgumentParser) -> None:
         "--register-namespace",
         metavar="NAMESPACE",
         help="where pic records who owns which host. Only the platform team should be able to"
-        " write there (default: usually pic at a terminal. In a script, it is usually kube-system,"
-        " but with the operator it is the namespace of the tunnels)",
+        " write there (default: beside the registers of other stacks, and otherwise pic)",
     )
     group.add_argument(
         "--tenants",
         choices=tuple(map(str, Tenants)),
-        help="how many teams use the cluster. With one, a host can move to another namespace or"
-        " lose its login without approval. To still hold a lost login, add --config maxWeakened=0"
-        " (default: many)",
+        help="how many teams use the cluster. With one, a host can move to another namespace"
+        " without approval (default: many)",
     )
     group.add_argument(
         "--tunnel-namespace",

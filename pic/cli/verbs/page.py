@@ -7,7 +7,6 @@ from dataclasses import replace
 
 from pic.cli import common
 from pic.cli.review import file_flags, file_summary, reporting
-from pic.cli.review.offline_target import choose_target
 from pic.cli.verbs import history
 from pic.core import wording
 from pic.core.errors import SettingsError
@@ -89,7 +88,6 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     stack_status = explanation_inputs.read_status(
         config, reporting.prepare_sources(options, environment)
     )
-    stack_status = replace(stack_status, context=choose_target(options, stack_status.context))
     explainer = explanation_inputs.build_explainer(stack_status.context)
     if explainer.snapshot.schema.partial_list and not options.quick:
         planned = stack_status.context

@@ -10,7 +10,6 @@ from dataclasses import replace
 
 from pic.cli import common, screen
 from pic.cli.review import file_flags, file_summary, reporting
-from pic.cli.review.offline_target import choose_target
 from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.text import format_json
@@ -83,7 +82,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         return 0
     read = _read_sources(options, environment, config.settings)
     snapshot = read.snapshot
-    context = choose_target(options, gather_context(config, read, FullDecisionLog))
+    context = gather_context(config, read, FullDecisionLog)
     plan = context.plan
     file_summary.print_unselected_sources(options, snapshot, plan, config.settings)
     plan = stack_config.with_remarks(plan, config.remarks)

@@ -34,7 +34,7 @@ from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
 from pic.planning.hosts import logins
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
-from pic.settings.parse import AutoApprove, Settings, Tenants
+from pic.settings.parse import AutoApprove, Settings
 
 
 def is_marked(change: GuardedChange, memory: Memory) -> bool:
@@ -170,22 +170,16 @@ def _follows_sources(name: str, builder: PlanBuilder) -> bool:
 
 def _make_limit_mark(verdict: Verdict, settings: Settings) -> LimitMark | None:
     """Return the mark for a held change; None if the settings give its verdict no limit."""
-    removal_limit = LimitMark(
-        verdict, settings.max_removals, round_ratio(settings.max_removal_ratio)
-    )
     match verdict:
         case Verdict.REMOVED:
-            return removal_limit
+            ratio = round_ratio(settings.max_removal_ratio)
+            return LimitMark(verdict, settings.max_removals, ratio)
         case Verdict.RETARGETED:
             return LimitMark(verdict, settings.max_retargeted)
         case Verdict.MOVED:
             count = settings.max_moves
         case Verdict.WEAKENED:
             count = settings.max_weakened
-            # If one team has the whole cluster (`Tenants.ONE`), changes that let more visitors in
-            # have the limit of removals by default.
-            if count is None and settings.tenants is Tenants.ONE:
-                return removal_limit
         case Verdict.OUTSIDE | Verdict.SHADOWING | Verdict.SHARED:
             return None
         case _:

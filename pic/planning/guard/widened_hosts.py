@@ -229,25 +229,6 @@ def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress
     )
 
 
-def report_unapproved(
-    request: PlanRequest,
-    unapproved_widenings: Sequence[GuardedChange],
-    declared: Mapping[str, Resource],
-    notices: NoticeLog,
-) -> None:
-    """Warn of each widening that a run deploys only because `pic:maxWeakened` is not set."""
-    if request.settings.max_weakened is not None or request.protects_only:
-        return
-    for subject, _ in _list_deployed_widenings(unapproved_widenings, declared):
-        host = subject.id
-        message = (
-            f"{host} lets more visitors in without an approval, because"
-            f" {wording.name_setting('tenants')} is one and {wording.name_setting('maxWeakened')}"
-            f" is not set. To hold such changes, set {wording.name_setting('maxWeakened')} to 0"
-        )
-        notices.put(Notice(Reason.OPENED_UNAPPROVED, subject.about, message, host))
-
-
 def report_auto_approved(
     approved: Sequence[GuardedChange], declared: Mapping[str, Resource], notices: NoticeLog
 ) -> None:

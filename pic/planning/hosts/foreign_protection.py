@@ -7,7 +7,6 @@ blocks the host if its protection is surely a login or an allow list, and else f
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 from pic.model import serialise
 from pic.model.access_control.policy import AccessLevel
@@ -25,16 +24,12 @@ from pic.planning.sources.foreign import lost_annotations
 from pic.planning.sources.keys import PREFIX
 from pic.settings.parse import ForeignProtection, Settings
 
-if TYPE_CHECKING:
-    from pic.planning.hosts.proxies.exposure import ProxyExposure
-
 
 @dataclass(frozen=True, slots=True)
 class ForeignProtectionCheck:
     """Checks one host.
 
     Attributes:
-        exposure: Knows the hosts that lead to a proxy; None in a stack without proxies.
         routing: The paths of all claims on the host.
         plan_resource: Plans the host again with other claims, and returns its obstacles too.
         keep_resource: Returns the live form of the host; None if it is new.
@@ -43,7 +38,6 @@ class ForeignProtectionCheck:
     inventory: Inventory
     settings: Settings
     notices: NoticeLog
-    exposure: "ProxyExposure | None"
     routing: Routes
     plan_resource: Callable[[ClaimedHost], tuple[Resource | None, list[Problem]]]
     keep_resource: Callable[[], Resource | None]
@@ -138,31 +132,14 @@ class ForeignProtectionCheck:
         return replace(merged, claimed=closed, resource=resource, obstacles=obstacles)
 
     def _find_restrained_claims(self, merged: MergedHost, resource: Resource) -> Sequence[Claim]:
-        """Return the claims that may expose nothing new, as they rely on another controller.
-
-        If `pic:foreignProtection` is `hold`, any protection counts that Pangolin does not apply.
-        If it is not set, only one counts that was meant to keep strangers out.
-        """
-        claimed = merged.claimed
-        strictness = self.settings.foreign_protection
-        left_proxy = unprotected_paths.find_left_proxy(resource, self.inventory)
-        if strictness is ForeignProtection.HOLD:
-            # The guard holds a host that would bypass its protecting proxy.
-            if left_proxy and left_proxy.protects:
-                return ()
-            return [claim for claim in claimed.claims if claim.options.foreign_protection]
-        # The guard knows what strangers reach through a proxy, or have reached before a take-over.
-        if strictness is not None or merged.is_behind_proxy or left_proxy:
+        """Return the claims that may expose nothing new, as they rely on another controller."""
+        if self.settings.foreign_protection is not ForeignProtection.HOLD:
             return ()
-        live = claimed.live
-        if live and not live.is_bare:
-            # A register that was lost or is old does not have the proxy.
-            leaves_proxy = self.exposure is not None and self.exposure.leads_to_proxy(live)
-            if leaves_proxy or live.offered or not _is_public(resource, live):
-                return ()
-        return [
-            claim for claim in claimed.claims if lost_annotations.keeps_strangers_out(claim.options)
-        ]
+        # The guard holds a host that would bypass its protecting proxy.
+        left_proxy = unprotected_paths.find_left_proxy(resource, self.inventory)
+        if left_proxy and left_proxy.protects:
+            return ()
+        return [claim for claim in merged.claimed.claims if claim.options.foreign_protection]
 
     def _find_claims_to_hold(
         self, merged: MergedHost, claims: Sequence[Claim], resource: Resource

@@ -53,16 +53,6 @@ class Limits:
             self.settings.max_removals, _compute_share(self.settings.max_removal_ratio, count)
         )
 
-    def compute_max_weakened(self, count: int) -> int:
-        """Return how many of `count` protected hosts may come to admit more people in one run.
-
-        `pic:maxWeakened` sets that. The default is the same as for removals if one team owns all
-        namespaces, and otherwise 0.
-        """
-        if self.settings.max_weakened is not None:
-            return self.settings.max_weakened
-        return self.compute_max_removals(count) if self._has_one_tenant else 0
-
     def compute_max_retargeted(self, count: int) -> int:
         """Return how many of `count` hosts may get other backends in one run."""
         return max(self.settings.max_retargeted, _compute_share(_RETARGETED_RATIO, count))

@@ -114,8 +114,8 @@ def _may_hide_protection(kinds: set[str], settings: Settings, plan: Plan) -> boo
     """Say whether the kinds that pic could not list may protect a host of this stack.
 
     They always may if hosts lead through a proxy. Otherwise only policies matter, and
-    `pic:foreignProtection` decides: never with ignore, always with hold, and else if a host comes
-    from an HTTPRoute.
+    `pic:foreignProtection` decides: never with ignore, always with hold, and with warn if a host
+    comes from an HTTPRoute.
     """
     if settings.has_proxies and settings.capabilities.hosts:
         return True

@@ -1,17 +1,15 @@
 """Treats the base commit's plan as deployed, so that the guard can judge a branch. No I/O."""
 
-from collections.abc import Sequence
 from dataclasses import replace
 
 from pic.model.host_status import NO_STATUS, PlanState
-from pic.model.notices import Ending, Reason, format_approval_digests
-from pic.model.plan import LiveRecord, Plan, Resource
+from pic.model.notices import Ending, format_approval_digests
+from pic.model.plan import LiveRecord, Plan
 from pic.model.register import Register, RegisterStatus
 from pic.model.snapshot import Snapshot
 from pic.planning.decision_log import FullDecisionLog
 from pic.run import plan_steps
 from pic.run.stack_config import StackConfig
-from pic.settings.parse import ForeignProtection
 from pic.targets import registry
 
 
@@ -55,29 +53,6 @@ class Baseline:
             for host in _select_hosts_by_ending(self.plan, Ending.REFUSED)
             if self.plan.statuses.get(host, NO_STATUS).exposure in (PlanState.REFUSED, None)
         }
-
-    def find_possibly_live_hosts(self) -> list[Resource]:
-        """Return the hosts that an unset `pic:foreignProtection` refuses only if they are new.
-
-        Files do not show whether the stack has such a host from before it relied on another
-        controller's protection, or from a release that only warned.
-        """
-        warned = {
-            notice.host
-            for notice in self.plan.notices
-            if notice.reason is Reason.FOREIGN_PROTECTION
-        }
-        doubtful = warned & self.refused
-        if self._settings.foreign_protection is not None or not doubtful:
-            return []
-        lenient = replace(self._settings, foreign_protection=ForeignProtection.WARN)
-        plan = Baseline(replace(self._config, settings=lenient), self._snapshot).plan
-        return [resource for resource in plan.resources if resource.host in doubtful]
-
-    def assume_live(self, resources: Sequence[Resource]) -> None:
-        """Deploy the base again, to a stack that also has these hosts."""
-        self.plan = replace(self.plan, resources=(*self.plan.resources, *resources))
-        self._simulate_deployment()
 
     def list_dropped_refused_hosts(self, branch: Plan) -> tuple[str, ...]:
         """Return the hosts that the base refuses, and that the branch no longer asks for.

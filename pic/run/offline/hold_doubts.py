@@ -6,7 +6,7 @@ from pic.model.notices import Held, Verdict
 from pic.model.plan import LiveResource
 from pic.model.snapshot import Snapshot
 from pic.run.offline.side_settings import SideSettings
-from pic.settings.parse import Settings, Tenants
+from pic.settings.parse import Settings
 
 
 def explain_doubt(holds: Collection[Held], snapshot: Snapshot, sides: SideSettings) -> str:
@@ -50,8 +50,4 @@ def _has_growing_limit(verdict: Verdict, settings: Settings) -> bool:
     """Say whether the limit on such changes is a share of all hosts or records of the stack."""
     if verdict is Verdict.RETARGETED:
         return True
-    if not settings.max_removal_ratio:
-        return False
-    if verdict is Verdict.WEAKENED:
-        return settings.max_weakened is None and settings.tenants is Tenants.ONE
-    return verdict is Verdict.REMOVED
+    return verdict is Verdict.REMOVED and bool(settings.max_removal_ratio)

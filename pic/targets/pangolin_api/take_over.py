@@ -24,7 +24,7 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.plan import plan_desired_hosts
-from pic.settings.parse import ForeignProtection, Settings
+from pic.settings.parse import Settings
 from pic.settings.stack_file import shorten_stack_name
 from pic.targets.pangolin_api import forwarding, rules
 from pic.targets.pangolin_api import live as publishing
@@ -57,13 +57,9 @@ def with_offered_resources(snapshot: Snapshot, memory: Memory, settings: Setting
         trial = replace(snapshot, live=(*other_lives, *lives))
         # What a proxy's filters mean for a host depends on the login that its resource keeps.
         stack = memory.ownership.stack
-        trial_settings = settings
-        if not lives and settings.foreign_protection is None:
-            # The default leaves take-overs to the guard, but these hosts look new in this trial.
-            trial_settings = replace(settings, foreign_protection=ForeignProtection.WARN)
         request = PlanRequest(
             snapshot=trial,
-            settings=trial_settings,
+            settings=settings,
             stack=stack,
             memory=memory,
             knows_logins=bool(lives),

@@ -144,8 +144,7 @@ class _ControllerIngresses:
                 "pic cannot see every route of an ingress controller, so a namespace could expose"
                 " the internal host of another one by naming it. Set"
                 f" {wording.name_setting('hostPolicy')}. If a single team uses the cluster, you can"
-                f" instead set {wording.name_setting('tenants')} to one and"
-                f" {wording.name_setting('maxWeakened')} to 0"
+                f" instead set {wording.name_setting('tenants')} to one"
             )
             return Problem(Reason.HOST_NOT_ALLOWED, message)
         if problem := self._services.problems.get(controller.class_name):

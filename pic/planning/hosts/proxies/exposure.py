@@ -10,7 +10,6 @@ from dataclasses import replace
 from pic.core import wording
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.notices import Notice, Problem, Reason, Ref
-from pic.model.plan import LiveResource
 from pic.model.proxies import CERTIFICATE, ELSEWHERE, FilterKind
 from pic.planning import block_texts
 from pic.planning.hosts import effective_access
@@ -86,10 +85,6 @@ class ProxyExposure:
             )
         self._log.put(*check_filters(virtual_host, policy, sources[0]))
         return merged
-
-    def leads_to_proxy(self, live: LiveResource) -> bool:
-        """Say whether the present backend of a host is a proxy that the settings name."""
-        return self._virtual_hosts.find_virtual_host(live) is not None
 
     def _refuse_host(self, merged: MergedHost, notice: Notice) -> MergedHost:
         """Log a notice, and return the host without a resource for that reason."""
@@ -187,7 +182,7 @@ def check_filters(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -
     host = virtual_host.host
     doubtful = virtual_host.select_reachable_filters(FilterKind.UNLISTED, policy)
     # With `hold`, the guard reports these.
-    if virtual_host.foreign_protection in (None, ForeignProtection.WARN):
+    if virtual_host.foreign_protection is ForeignProtection.WARN:
         doubtful += virtual_host.find_unverified_filters(policy)
     if doubtful:
         yield Notice(

@@ -154,7 +154,7 @@ class VirtualHost:
     outages: Mapping[Ref, str]
     logins: Sequence[tuple[ServedObject, Sequence[str]]]
     missing_middlewares: Mapping[Ref, str]
-    foreign_protection: ForeignProtection | None
+    foreign_protection: ForeignProtection
 
     def make_outage_problem(self, source: Ref) -> HostProblem:
         """Return the remark that says why the proxy may not serve an object to the tunnel.

@@ -160,11 +160,6 @@ def select_unreplaced_protections(
     )
 
 
-def keeps_strangers_out(options: IngressOptions) -> bool:
-    """Say whether one of a source's lost protections may be a login or an allow list."""
-    return any(map(may_keep_strangers_out, options.foreign_protection))
-
-
 def surely_keeps_strangers_out(protection: Misplaced) -> bool:
     """Say whether a protection is a known controller's login or allow list, as `auth-url` is."""
     match = find_row(protection.key)
