@@ -23,7 +23,6 @@ OWNER_REFERENCES = "metadata.ownerReferences"
 # backends that someone has added and disabled.
 HOST = "host"
 MADE_BY = "madeBy"
-DISABLED_BACKENDS = "disabledTargets"
 
 # The oldest operator has one `target` in place of the list `targets`.
 _BACKEND = re.compile(r"spec\.targets?(?:\[(?P<index>\d+)\])?(?:\.(?P<key>.+))?")

@@ -16,7 +16,7 @@ class Excuse(Enum):
     REPAIRED = (1, 12), "pic may undo an edit in the dashboard, unless that only shortens a list."
     EXPIRED = (1, 9), "A removed host of a namespace in pic:ephemeral may be forgotten."
     NEVER_READ = (
-        (1, 4, 10),
+        (1, 4),
         "pic cannot remember or report protection from the dashboard that it has not read: no list"
         " shows rules, members or a block, and the key may lack the action.",
     )

@@ -3,7 +3,7 @@
 1. A resource that has access from the dashboard, a share link or a header is deleted only with an
    approval, or in a way that the manual lists. A share link and a header never go without it.
 2. A host that pic calls closed lets nobody in.
-3. pic closes no host that has never had any of these.
+3. pic closes no host that has never had any of these, and that it can read.
 4. A closed host takes them to another namespace only with the move's digest, or with
    `pic:tenants: one`. In the latter case it does not wait.
 """
@@ -16,8 +16,6 @@ from tests.histories.steps import WORDS, full_name
 
 _SWITCHES = ("sso", "link", "certificate")
 _LISTS = ("roles", "users", "clients", "rules", "whitelist")
-# What a key that lacks an action can still see.
-_LISTED = {"sso", "certificate", *LOCKS}
 _CLOSED = "is closed to all visitors"
 
 
@@ -144,11 +142,6 @@ class HandMade:
     def _counted(self, case, added):
         """Return those of the added items that pic has to notice, and cannot take for its own."""
         found = added - self._asked[case.host]
-        unlisted = {it for it in found if it[0] not in _LISTED}
-        if case.record.excuse(
-            Excuse.NEVER_READ, applies=bool(unlisted) and self._referee.may_lack()
-        ):
-            found -= unlisted
         copied = {it for it in found if it[0] in ("sso", *_LISTS)}
         if case.record.excuse(Excuse.MEMORY_LOST, applies=bool(copied and case.record.lost)):
             found -= copied
@@ -162,9 +155,7 @@ class HandMade:
         if any(it.stack not in ("", live.stack) for it in sight.lives):
             return True
         owners = live.backends or {case.record.owner}
-        if owners <= set(case.settings.get("ephemeral", ())):
-            return True
-        return self._tenants.is_switched_off(case.host, owners)
+        return owners <= set(case.settings.get("ephemeral", ()))
 
     def deployed(self, result, *, is_done):
         """Check each host after a deployment."""
@@ -206,7 +197,8 @@ class HandMade:
     def _wrongly_closed(self, case, sight, *, is_done):
         if is_done and sight.visits and case.live(sight):
             yield "a closed host lets visitors in", f"{sight}"
-        if case.host in self._edited or self._has_met_fault or case.record.lost:
+        is_unread = self._has_met_fault or self._referee.may_lack()
+        if case.host in self._edited or is_unread or case.record.lost:
             return
         has_orphans = any(_list_stored(live) & self._orphaned[live.key] for live in sight.lives)
         if not case.record.excuse(Excuse.MEMORY_LOST, applies=has_orphans):

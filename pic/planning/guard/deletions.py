@@ -171,15 +171,17 @@ class Deletions:
     def _assess_loss(self, host: HostSubject) -> HandMadeLoss | None:
         """Return the loss that a host's deletion would cause, and add the host to `at_stake`."""
         live = host.live
-        # pic cannot see the dashboard's settings if it deploys through the Kubernetes operator. A
-        # TCP or UDP port has no settings that count.
-        if live is None or not live.is_observed or live.port:
+        # pic cannot see the dashboard's settings if it deploys through the Kubernetes operator.
+        if live is None or not live.is_observed:
             return None
         self.at_stake.add(host.id)
         settings = tuple(hand_made.describe_settings(live, self._request.memory))
-        if not settings and not live.read_failure:
+        # What the API key may not list can be there too.
+        unlistable = map(live.policy.get_unread_reason, sorted(live.policy.unlistable))
+        failure = live.read_failure or next(unlistable, None)
+        if not settings and not failure:
             return None
-        return HandMadeLoss(settings=settings, read_failure=live.read_failure or None)
+        return HandMadeLoss(settings=settings, read_failure=failure)
 
     def _is_closing_refused(self, host: HostSubject) -> bool:
         """Say whether a host stays open because pic refuses a run that would remove every host."""
@@ -222,9 +224,11 @@ def close_hosts(
 
 def _make_blocking_hold(live: LiveResource) -> Hold:
     """Return a host with a block, and otherwise exactly as it is, even if others have edited it."""
-    kept = make_live_form(live)
-    spec = replace(kept.spec, http=replace(kept.spec.http, block_access=True))
-    return Hold(replace(kept, spec=spec, keeps_rename=True))
+    kept = replace(make_live_form(live), keeps_rename=True)
+    if live.port:
+        # Pangolin cannot block a port.
+        return Hold(replace(kept, spec=replace(kept.spec, enabled=False)))
+    return Hold(kept.with_block())
 
 
 def _make_closed_entry(host: HostSubject, now: str, verdicts: Verdicts) -> HostEntry:

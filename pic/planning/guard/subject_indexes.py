@@ -187,21 +187,6 @@ class HostSubjects:
                 return False
         return bool(sources)
 
-    def is_disabled_explicitly(self, subject: Subject, desired: Desired) -> bool:
-        """Say whether a live host still has sources, and each has `enabled: "false"` itself.
-
-        Neither a dropped `enabled: "true"` nor a Gateway's default counts, since a sync tool may
-        cause those. For a host that `is_awaited`, the entry must also show that one of the sources
-        has asked for the host, or an unrelated Ingress could get it deleted.
-        """
-        sources = self._find_remaining_sources(subject, desired)
-        if not isinstance(subject, HostSubject):
-            return False
-        if subject.is_awaited and not any(_has_asked(source, subject.entry) for source in sources):
-            return False
-        switches = (annotations.read(source.annotations).enabled for source in sources)
-        return bool(sources) and all(switch is Switch.OFF for switch in switches)
-
     def _find_remaining_sources(self, subject: Subject, desired: Desired) -> list[Ingress]:
         """Return the sources of a live host that still exist; empty for any other subject.
 
@@ -397,8 +382,6 @@ class RecordSubjects:
         if subject.is_awaited or subject.entry.marks:
             return False  # Its removal already waits for another reason than the rename.
         return subject.entry.host in self._memory.new_names
-
-    is_disabled_explicitly = is_disabled
 
     def loses_conflict(self, subject: Subject) -> bool:
         """Say whether a live record is removed because another stack had it first."""

@@ -101,9 +101,11 @@ def compute_approved_policy(
     is_stand_in = entry.withheld and entry.policy.has_login
     is_own_login = is_stand_in or entry.has_leftover_login(is_confirmed=is_confirmed)
     is_guards_block = entry.has_temporary_block(is_confirmed=is_confirmed)
+    # pic closes a port by disabling it.
+    is_closed_port = bool(entry.port) and is_guards_block and entry.unmanaged.enabled
     widest = replace(
         set_by_pic.with_unmanaged_from(in_force),
-        enabled=in_force.enabled,
+        enabled=in_force.enabled or is_closed_port,
         private=set_by_pic.private or in_force.private,
         sso=set_by_pic.sso or (not is_own_login and any(policy.sso for policy in live_specs)),
         blocked=set_by_pic.blocked

@@ -2,7 +2,8 @@
 
 Say that someone gives wiki.example.com a password in Pangolin's dashboard. No Ingress describes
 that password, so it is lost for good if pic deletes the resource. This applies to any access
-setting from the dashboard, to a share link, and to a header that no annotation gives.
+setting from the dashboard, to a share link, and to a header, a health check or another setting that
+no annotation gives.
 
 The host's entry in the register, pic's record of its deployments, says what pic has set. Any other
 setting of the live resource (the one in Pangolin) is hand-made. Two things complicate that. While a
@@ -28,14 +29,16 @@ from pic.planning.ownership.next_register import make_entry_from_live
 
 def describe_settings(live: LiveResource, memory: Memory) -> list[str]:
     """Return a phrase for each hand-made setting, such as "its password", but never a value."""
-    phrases = list(unmanaged.describe_protections(find_access(live, memory)))
     entry = _find_or_make_entry(live, memory)
+    # `find_access_to_clear` adds the parts that an unconfirmed write of pic was to remove.
+    own = entry.access.with_defaults(memory.find_access_to_clear(live.host))
+    if live.port:
+        return list(live.list_additions(own))
+    phrases = list(unmanaged.describe_protections(find_access(live, memory)))
     if live.policy.emails == () and not entry.access.emails:
         # The whitelist is on, and its addresses are unread or there are none.
         phrases.append(formats.LOST_WHITELIST)
-    # `find_access_to_clear` adds the parts that an unconfirmed write of pic was to remove.
-    own = entry.access.with_defaults(memory.find_access_to_clear(live.host))
-    return phrases + _describe_headers(live.headers, own)
+    return [*phrases, *_describe_headers(live.headers, own), *live.list_additions(own)]
 
 
 def find_access(live: LiveResource, memory: Memory) -> AccessPolicy:

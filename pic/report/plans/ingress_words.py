@@ -28,7 +28,6 @@ _NAMES = {
     field_paths.make_access_path("responseHeaders"): "response headers",
     field_paths.make_access_path("healthChecks"): "health checks",
     field_paths.MADE_BY: "managed by",
-    field_paths.DISABLED_BACKENDS: "disabled backends",
     **{
         field_paths.make_credential_path(credential): label
         for credential, label in CREDENTIALS.items()

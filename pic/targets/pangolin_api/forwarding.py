@@ -1,7 +1,8 @@
 """Describes the settings of a resource that change how requests reach its backends. No I/O.
 
 When pic takes over a resource that others made, it reports which of these settings stay, and which
-it deletes. The value of a header may be a secret, so only its name shows.
+it deletes. They also hold the deletion of a resource. The value of a header may be a secret, so
+only its name shows.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -10,6 +11,8 @@ from dataclasses import replace
 from pic.core.json_values import Raw, as_int, as_str
 from pic.model.access_control.access import (
     NO_HEADERS,
+    Access,
+    AccessRule,
     HeaderNames,
     format_header_lines,
     list_header_names,
@@ -17,7 +20,7 @@ from pic.model.access_control.access import (
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.pass_through import BOOLEAN, HOST_HEADER, OPTIONS
 from pic.model.plan import Resource
-from pic.model.published import Published
+from pic.model.published import Detail, Published
 from pic.model.resource_id import ResourceId
 from pic.model.snapshot import Snapshot
 from pic.targets.pangolin_api import sites
@@ -26,6 +29,8 @@ from pic.targets.pangolin_api.client import check_requests
 PROXY_PROTOCOL = "proxyProtocol"
 # No field of a resource. It stands for the health check's fields that pic's own check overwrites.
 CHECK_REQUEST = "hcMethod"
+# `hand_made` names the headers, and a health check is named as a whole.
+_NAMED_ELSEWHERE = ("headers", "responseHeaders", HOST_HEADER.field, CHECK_REQUEST)
 _UNREAD = "the settings that pic has not read"
 
 
@@ -106,6 +111,29 @@ def parse_header_names(fields: Raw) -> HeaderNames:
     return NO_HEADERS if found == NO_HEADERS else found
 
 
+def list_additions(detail: Detail, own: Access) -> list[str]:
+    """Return a phrase for each of these settings that pic has not made. `own` has pic's."""
+    left_out = {*_NAMED_ELSEWHERE, *own.pass_through.index_by_field()}
+    phrases = [phrase for field, phrase in detail.forwarding.items() if field not in left_out]
+    if own.checked is None:
+        phrases += (_name_check(backend) for backend in detail.targets if backend.health)
+    phrases += (_name_disabled(backend) for backend in detail.targets if not backend.enabled)
+    phrases += _name_disabled_rules(detail, own.rules or ())
+    return list(dict.fromkeys(phrases))
+
+
+def _name_check(backend: Backend) -> str:
+    return f"the health check of {backend.address}"
+
+
+def _name_disabled(backend: Backend) -> str:
+    return f"the disabled target {backend.address}"
+
+
+def _name_disabled_rules(detail: Detail, own: Sequence[AccessRule]) -> list[str]:
+    return [f"the disabled rule {rule}" for rule in detail.disabled_rules if rule not in own]
+
+
 def list_kept_and_lost_settings(
     published: Published, number: ResourceId, resource: Resource
 ) -> tuple[list[str], list[str]]:
@@ -142,19 +170,20 @@ def list_kept_and_lost_settings(
         if field not in left_out
     ]
     for site, backend in sites.list_enabled_backends(detail.targets):
-        settings += _describe_health_check_outcome(
-            backend, planned.get(_make_backend_key(site, backend)), checked
-        )
+        successor = planned.get(_make_backend_key(site, backend))
+        if backend.health and successor is None and _is_followed(site, backend, placed, detail):
+            settings.append((_name_check(backend), True))
+        else:
+            settings += _describe_health_check_outcome(backend, successor, checked)
     disabled = (backend for backend in detail.targets if not backend.enabled)
     wanted = {(backend.ip, backend.port) for backend in resource.spec.targets}
     settings += [
-        (f"the disabled target {backend.ip}:{backend.port}", False)
+        (_name_disabled(backend), True)
         for backend in disabled
         if (backend.ip, backend.port) not in wanted
     ]
     if asked.rules is not None:
-        deleted = (rule for rule in detail.disabled_rules if rule not in asked.rules)
-        settings += [(f"the disabled rule {rule}", False) for rule in deleted]
+        settings += [(phrase, False) for phrase in _name_disabled_rules(detail, asked.rules)]
     distinct = dict.fromkeys(settings)
     kept = [phrase for phrase, stays in distinct if stays]
     lost = [phrase for phrase, stays in distinct if not stays]
@@ -164,18 +193,37 @@ def list_kept_and_lost_settings(
 def with_losses(resources: Iterable[Resource], snapshot: Snapshot) -> Iterator[Resource]:
     """Yield the planned resources, each with the dashboard's settings that it loses in `losses`.
 
-    Only a resource that pic takes over (`offered`), or one with disabled rules, gets any.
+    Only a resource that pic takes over (`offered`) gets any, or one with disabled rules or with
+    health checks that no annotation manages.
     """
     published = snapshot.published or Published()
     lives = {live.key: live for live in snapshot.live}
     for resource in resources:
         live = lives.get(resource.key)
         detail = published.get_detail(live.pangolin_id) if live else None
-        if live and detail and (live.offered or detail.disabled_rules):
+        if live and detail and (live.offered or _has_losable_settings(detail, resource)):
             _, lost = list_kept_and_lost_settings(published, live.pangolin_id, resource)
             yield replace(resource, losses=tuple(lost))
         else:
             yield resource
+
+
+def _has_losable_settings(detail: Detail, resource: Resource) -> bool:
+    has_checks = any(backend.health for backend in detail.targets)
+    is_managed = any(backend.health for backend in resource.spec.targets)
+    return bool(detail.disabled_rules) or (has_checks and not is_managed)
+
+
+def _is_followed(
+    site: int, live: Backend, placed: Iterable[tuple[int, Backend]], detail: Detail
+) -> bool:
+    """Say whether a backend's check follows its Service to a new path, as in `client.targets`."""
+    present = {_make_backend_key(backend.site, backend) for backend in detail.targets}
+    return any(
+        (new_site, new.ip, new.port, new.health) == (site, live.ip, live.port, None)
+        and _make_backend_key(new_site, new) not in present
+        for new_site, new in placed
+    )
 
 
 def _make_backend_key(site: int, backend: Backend) -> tuple[int, Backend]:
@@ -200,7 +248,7 @@ def _describe_health_check_outcome(
     planned backends with a health check. On a backend that stays, such a check changes only the
     fields that the annotations name.
     """
-    check = f"the health check of {live.ip}:{live.port}"
+    check = _name_check(live)
     if live.health and planned is None and checked:
         lost = "timeout, headers and thresholds"
         if all(check_requests.can_inherit_request(backend, live) for backend in checked):

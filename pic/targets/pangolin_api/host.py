@@ -1,18 +1,20 @@
 """Defines a resource in Pangolin itself as a live host. No I/O."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
 from pic.model import field_paths
+from pic.model.access_control.access import Access
 from pic.model.access_control.policy import SWITCHES, AccessPolicy, Part
+from pic.model.backends import CHECK_UNKNOWN
 from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Ref
 from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
-from pic.model.published import Members
+from pic.model.published import Detail, Members
 from pic.model.resource_types import KIND
 from pic.model.spec import Spec
-from pic.targets.pangolin_api import spec_changes
+from pic.targets.pangolin_api import forwarding, spec_changes
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -23,7 +25,7 @@ class PangolinHost(LiveResource):
         found: Who gets in, whoever has set it; None if that is all in `spec`.
         suspended: Whether pic may enable it, since it has disabled it itself or blocks it instead.
         renamed: The host that someone has given it in place of `host`, unless pic follows that.
-        disabled_backends: The address and port of each disabled backend, if pic has read the paths.
+        detail: Its settings as Pangolin has them; None unless pic has read the paths.
         read_at: When the oldest of the parts that were read was read, in RFC 3339.
         remembered_at: When a deployment last compared the other parts with the register.
         members: The roles and users of the organisation; None if pic has not asked for them.
@@ -33,7 +35,7 @@ class PangolinHost(LiveResource):
     found: AccessPolicy | None = None
     suspended: bool = False
     renamed: str = ""
-    disabled_backends: tuple[str, ...] = ()
+    detail: Detail | None = field(default=None, compare=False, repr=False)
     read_at: str = field(default="", compare=False)
     remembered_at: str = field(default="", compare=False)
     members: Members | None = field(default=None, compare=False, repr=False)
@@ -64,15 +66,17 @@ class PangolinHost(LiveResource):
 
     def _find_spec_differences(self, resource: Resource) -> Iterator[FieldChange]:
         listed_only = not self.routing.is_read
-        changes = [*spec_changes.compare_specs(resource.spec, self.spec, listed_only=listed_only)]
-        for change in changes:
+        for change in spec_changes.compare_specs(resource.spec, self.spec, listed_only=listed_only):
             # pic neither reads nor writes the lists under a shared policy, so it cannot empty one.
             if not (self.policy.shared and change.old is None and change.new == []):
                 yield change
-        # Any other update of the backends deletes these too, and a take-over lists them as losses.
-        is_covered = self.offered or any(field_paths.is_routing(change.path) for change in changes)
-        if self.disabled_backends and not is_covered and not resource.kept:
-            yield FieldChange(field_paths.DISABLED_BACKENDS, [*self.disabled_backends], [])
+
+    def list_additions(self, own: Access) -> Sequence[str]:
+        """Return a phrase for each setting beyond access and headers that `own` does not have."""
+        # A private resource has none of these settings.
+        if self.detail is None or self.policy.private:
+            return ()
+        return forwarding.list_additions(self.detail, own)
 
     def drop_departed_users(self, names: tuple[str, ...]) -> tuple[str, ...]:
         """Return a list without the users who are known to have left the organisation."""
@@ -82,6 +86,13 @@ class PangolinHost(LiveResource):
     def kept_spec(self) -> Spec:
         """The spec that keeps the host as it is, but without the users who have left."""
         spec = self.spec
+        if any(backend.health == CHECK_UNKNOWN for backend in spec.targets):
+            # No plan can say a check that never runs, so pic leaves it as it is.
+            backends = (
+                replace(backend, health=None) if backend.health == CHECK_UNKNOWN else backend
+                for backend in spec.targets
+            )
+            spec = replace(spec, targets=tuple(backends))
         if not spec.access.users:
             return spec
         users = self.drop_departed_users(spec.access.users)

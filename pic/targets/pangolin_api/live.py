@@ -204,11 +204,7 @@ def convert_row(
         credential_ids=row.credential_ids,
         suspended=row.name == naming.format_suspended_name(row.host)
         or (row.enabled and not spec.enabled),
-        disabled_backends=tuple(
-            f"{backend.ip}:{backend.port}"
-            for backend in (detail.targets if detail else ())
-            if not backend.enabled
-        ),
+        detail=detail,
         read_at=read_at,
         remembered_at=published.deep_read,
         members=published.members,

@@ -245,10 +245,6 @@ class PangolinApi(Target):
         # The guard may have held a change for approval, which changes what the host loses.
         resources = forwarding.with_losses(plan.resources, request.snapshot)
         plan = replace(plan, resources=tuple(resources))
-        if desired.removal_reasons or plan.held:
-            from pic.targets.pangolin_api import deletion_losses  # noqa: PLC0415 - keeps the watcher small
-
-            plan = deletion_losses.with_deletion_losses(plan, request, desired)
         if plan.register is None:
             return plan
         memory = request.memory

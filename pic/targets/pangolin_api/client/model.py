@@ -131,6 +131,11 @@ class LiveBackend:
     id: int
     fields: Raw
 
+    @property
+    def is_enabled(self) -> bool:
+        """Whether Pangolin uses it."""
+        return self.fields.get(ENABLED) is not False
+
 
 @dataclass(frozen=True, slots=True)
 class Live(HostOrPort):

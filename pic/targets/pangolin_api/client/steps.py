@@ -170,7 +170,9 @@ def plan_update(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
 def leaves_a_backend(live: Live, wanted: Wanted) -> bool:
     """Say whether a resource leads to an address that it should no longer lead to."""
     addresses = {backend.ip for backend in wanted.targets}
-    present = (targets.decode_backend(backend.fields) for backend in live.targets)
+    present = (
+        targets.decode_backend(backend.fields) for backend in live.targets if backend.is_enabled
+    )
     return any(backend.ip not in addresses and not backend.is_closed for backend in present)
 
 

@@ -6,7 +6,7 @@ sends a backend only if something differs, and then all of it, with the fields t
 Fields that begin with `hc` belong to a backend's health check, which newt, the tunnel client, runs.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 
 from pic.core.json_values import Raw, as_int, as_str
@@ -55,7 +55,8 @@ def compute_changes(
     """Return the changes from live backends to wanted ones.
 
     A backend whose address or path differs is another backend: the new one comes before the old one
-    goes.
+    goes. There are two exceptions for what someone has made in the dashboard. A backend with a
+    health check moves to a new path in place, and so keeps that check. A disabled backend stays.
 
     Args:
         live: The backends that Pangolin has.
@@ -66,13 +67,18 @@ def compute_changes(
     names = names or {}
     renamed = _rename_checks(live, wanted, names)
     live = [LiveBackend(row.id, renamed.get(row.id, row.fields)) for row in live]
-    unmatched = list(live)
+    # Of two equal backends, the one that serves goes on serving.
+    unmatched = sorted(live, key=lambda row: not row.is_enabled)
+    present = {_make_identity_key(row.fields) for row in live}
+    staying = {_make_identity_key(_build_body(backend)) for backend in wanted}
     has_checks = False
     new_bodies: dict[Backend, Raw] = {}
     updates: list[tuple[int, Raw]] = []
     for backend in dict.fromkeys(wanted):
         body = _build_body(backend)
         match = next((row for row in unmatched if _can_update_in_place(row.fields, body)), None)
+        if backend.health is None and _make_identity_key(body) not in present:
+            match = _find_checked_predecessor(body, unmatched, staying)
         live_fields: Raw = match.fields if match else {}
         # A body that does not mention the check leaves the live one as it is.
         has_checks |= bool(body.get("hcEnabled", live_fields.get("hcEnabled")))
@@ -90,6 +96,7 @@ def compute_changes(
         ):
             body = {**_select_fields(match.fields, fields), **body}
             updates.append((match.id, _with_check_request(body, backend, match.fields, names)))
+    unmatched = [row for row in unmatched if row.is_enabled]
     creates = [
         _with_check_request(body, backend, _find_earlier_check(backend, live, unmatched), names)
         for backend, body in new_bodies.items()
@@ -106,6 +113,18 @@ def compute_changes(
         wait_for_health=has_checks and bool(deletes) and replaces,
         renames=tuple((number, _select_fields(row, fields)) for number, row in renamed.items()),
     )
+
+
+def _find_checked_predecessor(
+    body: Raw, rows: Iterable[LiveBackend], staying: Collection[tuple[object, ...]]
+) -> LiveBackend | None:
+    """Return a live backend with a health check that has the address of a new one, and would go."""
+    for row in rows:
+        is_same = all(row.fields.get(name) == body[name] for name in ("siteId", "ip", "port"))
+        has_check = row.is_enabled and row.fields.get("hcEnabled") is True
+        if is_same and has_check and _make_identity_key(row.fields) not in staying:
+            return row
+    return None
 
 
 def _select_fields(row: Raw, names: frozenset[str]) -> Raw:
@@ -316,6 +335,8 @@ def are_in_pool(backend_rows: Iterable[Raw]) -> bool:
     """Say whether the proxy may use each backend on one site at least; another may be offline."""
     usable: dict[tuple[object, ...], bool] = {}
     for fields in backend_rows:
+        if fields.get("enabled") is False:
+            continue
         is_out = bool(fields.get("hcEnabled")) and fields.get("hcHealth") == "unhealthy"
         backend = _make_identity_key({**fields, "siteId": None})
         usable[backend] = usable.get(backend, False) or not is_out

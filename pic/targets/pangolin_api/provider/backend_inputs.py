@@ -138,14 +138,15 @@ def encode_live(live: Live, state: Raw) -> list[dict[str, object]]:
     """Return the backends of a live resource as properties.
 
     A backend gets its live health check only if the state has a check for that backend. pic does
-    not manage the other checks, so they must not show as drift.
+    not manage the other checks, so they must not show as drift. Neither must a disabled backend
+    that the state lacks.
     """
-    managed_checks = {
-        _make_identity_key(backend): backend.health for backend in decode(state) if backend.health
-    }
+    managed_checks = {_make_identity_key(backend): backend.health for backend in decode(state)}
     rows = []
     for live_backend in live.targets:
         backend = _decode_backend({**live_backend.fields, HEALTH: None})
+        if not backend.enabled and _make_identity_key(backend) not in managed_checks:
+            continue
         managed_check = managed_checks.get(_make_identity_key(backend))
         health = _decode_live_health(live_backend.fields, managed_check) if managed_check else None
         rows.append(encode(replace(backend, health=health)))
