@@ -30,6 +30,7 @@ OUTPUTS = frozenset(
         "hosts",
         "means",
         "register",
+        "registerCopy",
         "resources",
         "targetedSince",
         "told",

@@ -31,6 +31,7 @@ class Order:
         stop: The error that ends the program instead of `then`, if a resource of `first` fails.
             Without one, the program goes on.
         last: The batches that come after `then`.
+        after_first: Is called once all of `first` have succeeded.
     """
 
     first: Sequence[Batch] = ()
@@ -38,6 +39,7 @@ class Order:
     meanwhile: Sequence[Batch] = ()
     stop: str = ""
     last: Sequence[Batch] = ()
+    after_first: Callable[[], None] = lambda: None
 
 
 async def register_in_order(order: Order) -> frozenset[str]:
@@ -62,6 +64,8 @@ async def _register_in_sequence(order: Order) -> frozenset[str]:
     if failed and order.stop:
         # The engine deletes what a program leaves out, unless the program fails.
         raise engine_log.make_error(order.stop)
+    if not failed:
+        order.after_first()
     return failed | await register_all(order.then) | await register_all(order.last)
 
 

@@ -10,11 +10,12 @@ import pulumi
 
 from pic.backend import obstacles
 from pic.engine.declare import scope
-from pic.engine.prepare import last_run, state_memory, unread_register
+from pic.engine.prepare import last_run, register_copy, state_memory, unread_register
 from pic.planning.changes import Changes
 from pic.report import hosts_output
 from pic.run import fingerprint
 from pic.run.run_context import RunContext
+from pic.targets.base import register
 
 Export = Callable[[Mapping[str, object]], None]
 
@@ -41,7 +42,21 @@ def build_outputs(context: RunContext) -> dict[str, object]:
         outputs[last_run.SERIALS] = {digit: bucket.serial for digit, bucket in buckets}
     elif context.kept_register:
         outputs[last_run.SERIALS] = unread_register.compute_due_serials(context.kept_register)
+    # The copy changes only once the engine has written the register.
+    if (plan.register or context.kept_register) and register_copy.OUTPUT in context.last_outputs:
+        outputs[register_copy.OUTPUT] = context.last_outputs[register_copy.OUTPUT]
     return outputs
+
+
+def build_register_copy(context: RunContext) -> dict[str, object]:
+    """Return the output with a copy of the register that a run has written, if it has."""
+    if context.plan.register is None or context.kept_register:
+        return {}
+    buckets = register.build_declarations(
+        context.plan, context.snapshot, context.settings, context.config.label
+    )
+    config_maps = (bucket.inputs for bucket in buckets.resources)
+    return {register_copy.OUTPUT: register_copy.pack_copy(config_maps)}
 
 
 def build_hosts_output(context: RunContext, failed: Collection[str] | None) -> Mapping[str, object]:

@@ -273,6 +273,9 @@ async def register(
     if checks.may_skip or engine_pass.is_refused:
         # The next run must not take the plan, or the serials of its register, for deployed.
         checks.export({stack_outputs.DIGEST: ""})
+    if not checks.may_skip:
+        copy = stack_outputs.build_register_copy(context)
+        order = replace(order, after_first=partial(checks.export, copy))
     checks.check_cluster()
     changes = context.changes
     leaving = [*(move.live for move in changes.moved), *changes.removed]

@@ -1,23 +1,45 @@
 """Finds the entries that the register lacks, because it is lost, stale or in a new namespace.
 
-The state has the whole data of each ConfigMap that the last deployment wrote. After a change of
-`pic:registerNamespace`, the ConfigMaps in the former namespace may be newer than that.
+The state has the whole data of each ConfigMap that the last deployment wrote. But a refresh drops a
+ConfigMap that it does not find, or replaces it with a restored backup. So the output `OUTPUT` has
+a packed copy of them, which no refresh reaches. After a change of `pic:registerNamespace`, the
+ConfigMaps in the former namespace may be newer than both.
 """
 
-from collections.abc import Iterator
+import base64
+import json
+import zlib
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from pic.backend.state import StackState
 from pic.cluster import listing
 from pic.core import wording
 from pic.core.errors import RefusedError
-from pic.core.json_values import Raw, as_map, as_str
+from pic.core.json_values import MalformedError, Raw, as_list, as_map, as_str
 from pic.model.access_control.access import NO_ACCESS
 from pic.model.register import Register, RegisterStatus, choose_bucket
 from pic.model.writes import NO_WRITES
 from pic.run.run_context import RunContext
 from pic.settings.kinds import CONFIG_MAP, choose_register_namespace
 from pic.snapshot import failures, register
+
+OUTPUT = "registerCopy"
+
+
+def pack_copy(config_maps: Iterable[Raw]) -> str:
+    """Return the value of `OUTPUT` for the ConfigMaps that a run has written."""
+    text = json.dumps(list(config_maps), separators=(",", ":"), sort_keys=True)
+    return base64.b64encode(zlib.compress(text.encode())).decode()
+
+
+def _unpack_copy(outputs: Raw) -> list[Raw]:
+    """Return the ConfigMaps in `OUTPUT`; none if it is missing or damaged."""
+    try:
+        listed = json.loads(zlib.decompress(base64.b64decode(as_str(outputs.get(OUTPUT)))))
+        return [as_map(config_map, OUTPUT) for config_map in as_list(listed, OUTPUT)]
+    except (ValueError, zlib.error, MalformedError):
+        return []
 
 
 def find_moving_buckets(context: RunContext, state: StackState) -> dict[str, str]:
@@ -61,9 +83,8 @@ def recover_entries(context: RunContext, state: StackState) -> tuple[RunContext,
     newest = context.memory.stored
     former = [*_read_former_config_maps(context, state)]
     entries = Register()
-    for copy in (
-        register.read(config_maps).get(label) for config_maps in (state.config_maps, former)
-    ):
+    for config_maps in (state.config_maps, _unpack_copy(state.outputs), former):
+        copy = register.read(config_maps).get(label)
         # A stack with the same name may have its register in the former namespace by now.
         if copy and all(
             bucket.stack_id in ("", context.settings.stack_id) for bucket in copy.buckets.values()

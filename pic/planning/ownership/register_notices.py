@@ -80,11 +80,13 @@ def _check_register_exists(request: PlanRequest) -> Iterator[Notice]:
         # `strict` means here that existing objects bear this stack's id. Only a run with a register
         # sets that id, so there has been a register.
         case RegisterStatus.ABSENT if memory.strict:
-            yield _make_register_notice(
-                Reason.REGISTER_MISSING,
+            message = (
                 f"the register is missing from namespace {namespace}."
-                f" {wording.name_deployer()} writes it again from the state and the live hosts",
+                f" {wording.name_deployer()} writes it again from the state and the live hosts"
             )
+            if request.snapshot.state is None:
+                message += ". Until then, pic cannot tell what that run would change or hold"
+            yield _make_register_notice(Reason.REGISTER_MISSING, message)
         # The stack has hosts already, but has never had a register. A new stack gets no notice,
         # since it simply begins its register with its first host.
         case RegisterStatus.ABSENT if any(

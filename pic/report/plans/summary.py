@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from pic.core.text import format_count
 from pic.model.access_control.policy import AccessLevel
 from pic.model.files import Change
-from pic.model.notices import Level
+from pic.model.notices import Level, Reason
 from pic.model.read_failures import ReadFailure
 from pic.report.layout import groups
 from pic.report.layout.blocks import format_sentence
@@ -155,6 +155,8 @@ def describe_no_changes(review: Review) -> str:
     """Return the text for a review without changes, which claims no more than was read."""
     if review.unrendered:
         return "the effect of what is not reviewed is unknown"
+    if any(notice.reason is Reason.REGISTER_MISSING for notice in review.notices):
+        return "no changes that pic can tell without its register"
     nothing = "no changes to deploy" if review.changes.held else "no changes"
     return f"{nothing} in what was read" if review.partial else nothing
 
