@@ -48,6 +48,14 @@ pytestmark = pytest.mark.slow
 BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
 SSO = {"sso": "true"}
 FOUND = {
+    "a review foresees the finding of a host that leaves the login of its proxy": [
+        Set({"maxWeakened": 2, "hostPolicy": dict.fromkeys(("red", "blue"), ("*.example.com",))}),
+        Apply("red/a", through=True),
+        Up(),
+        Filter("red/a", "login"),
+        Apply("red/a", route="routes"),
+        Up(),
+    ],
     "a host that has left its Gateway is not judged by the Gateway's rules": [
         UseOperator(),
         Apply("red/a2", annotations={"sso": "true"}),

@@ -56,7 +56,8 @@ class ForeignProtectionCheck:
         serving = [claim for claim in restrained if self._has_live_path(claim, merged)]
         merged = _with_sure_request(merged, serving)
         problems = self._report_claims(merged, to_hold)
-        merged = merged.with_unsure_signs(problems[claim.ingress.key].stop for claim in serving)
+        exposed = serving or self._find_bypassing_claims(merged, resource)
+        merged = merged.with_unsure_signs(problems[claim.ingress.key].stop for claim in exposed)
         if to_hold and (closed := self._close_paths(merged, to_hold, serving)):
             return closed
         for claim in to_hold:
@@ -133,11 +134,20 @@ class ForeignProtectionCheck:
 
     def _find_restrained_claims(self, merged: MergedHost, resource: Resource) -> Sequence[Claim]:
         """Return the claims that may expose nothing new, as they rely on another controller."""
-        if self.settings.foreign_protection is not ForeignProtection.HOLD:
-            return ()
         # The guard holds a host that would bypass its protecting proxy.
+        return () if self._leaves_protecting_proxy(resource) else self._list_relying_claims(merged)
+
+    def _find_bypassing_claims(self, merged: MergedHost, resource: Resource) -> Sequence[Claim]:
+        """Return the claims that lose their protection once their host has left its proxy."""
+        is_bypass = not merged.is_behind_proxy and self._leaves_protecting_proxy(resource)
+        return self._list_relying_claims(merged) if is_bypass else ()
+
+    def _leaves_protecting_proxy(self, resource: Resource) -> bool:
         left_proxy = unprotected_paths.find_left_proxy(resource, self.inventory)
-        if left_proxy and left_proxy.protects:
+        return bool(left_proxy and left_proxy.protects)
+
+    def _list_relying_claims(self, merged: MergedHost) -> Sequence[Claim]:
+        if self.settings.foreign_protection is not ForeignProtection.HOLD:
             return ()
         return [claim for claim in merged.claimed.claims if claim.options.foreign_protection]
 

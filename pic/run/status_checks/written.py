@@ -135,7 +135,12 @@ class WrittenAccessReader:
         """Return the signs of a protection that pic does not apply, if a host is public."""
         requested = self._requested_access.get(live.key)
         is_public = measure_coverage(live.policy) is Coverage.NONE
-        return requested.unsure_signs if requested and is_public else ()
+        signs = requested.unsure_signs if requested and is_public else ()
+        entry = self.memory.register.hosts.get(live.host)
+        if entry and entry.proxy:
+            # The proxy goes on applying its own protections while the host leads there.
+            return [sign for sign in signs if sign.reason is not Reason.FOREIGN_PROTECTION]
+        return signs
 
     def _list_missed_denials(self, asked: AccessPolicy, live: LiveResource) -> list[str]:
         if not asked.rules:
