@@ -1,6 +1,7 @@
 what: The service behind forwardAuth sees the address of the tunnel and may trust it, so pic warns and claims no login.
 source: https://www.authelia.com/configuration/security/access-control/
 settings:
+  foreignProtection: warn
   hostPolicy:
     apps:
     - web.example.com

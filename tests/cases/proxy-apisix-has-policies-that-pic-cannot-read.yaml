@@ -1,6 +1,7 @@
 what: APISIX admits only local addresses by a policy of a kind that pic does not read, so the host gets a warning.
 source: https://github.com/apache/apisix-ingress-controller
 settings:
+  foreignProtection: warn
   hostPolicy:
     apps:
     - web.example.com

@@ -1,6 +1,7 @@
 what: pic cannot read the plugins of Higress, and so warns about the proxy although it sees no filter.
 source: written for this case
 settings:
+  foreignProtection: warn
   hostPolicy:
     apps:
     - web.example.com

@@ -1,6 +1,7 @@
 what: pic applies no AuthorizationPolicy to an Ingress, and warns about the proxy instead.
 source: written for this case
 settings:
+  foreignProtection: warn
   hostPolicy:
     apps:
     - web.example.com

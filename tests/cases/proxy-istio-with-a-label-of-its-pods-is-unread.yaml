@@ -1,6 +1,7 @@
 what: A policy selects a label of pods that pic never reads. The warning about the proxy covers it.
 source: https://istio.io/latest/docs/tasks/security/authorization/authz-ingress/
 settings:
+  foreignProtection: warn
   hostPolicy:
     apps:
     - web.example.com

@@ -1,6 +1,8 @@
 what: Files that create a namespace most likely have all of it. What they lack there is a warning, and the host is planned.
 source: written for this case
 args: []
+settings:
+  targets: pangolin
 manifests: |
   apiVersion: networking.k8s.io/v1
   kind: Ingress

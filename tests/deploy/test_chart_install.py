@@ -449,23 +449,6 @@ def test_only_a_new_install_is_refused_in_the_namespace_default():
 
 
 @pytest.mark.parametrize(
-    ("settings", "warns"),
-    [
-        ({}, False),
-        ({"tenants": "one"}, True),
-        ({"tenants": "One", "maxWeakened": ""}, True),
-        ({"tenants": "one", "maxWeakened": 0}, False),
-    ],
-)
-def test_the_notes_warn_one_team_that_has_no_limit_for_lost_logins(settings, warns):
-    values = {"pangolin": PANGOLIN, "settings": settings}
-
-    printed = helm("install", "pic", CHART, "--namespace=pic", "--dry-run=client", values=values)
-
-    assert ("settings.maxWeakened" in printed.partition("NOTES:")[2]) == warns
-
-
-@pytest.mark.parametrize(
     ("values", "warns"),
     [({"pangolin": PANGOLIN}, False), ({"settings": {"tunnelNamespace": "edge"}}, True)],
 )

@@ -89,7 +89,7 @@ def _read_rules(value):
 
 
 def is_strict(settings):
-    return settings.get("foreignProtection") == "hold"
+    return settings.get("foreignProtection") not in ("warn", "ignore")
 
 
 def is_allowed(namespace, address, port, settings):

@@ -10,7 +10,7 @@ from tests.histories.steps import COMMON_HOST, HOSTS, NAMESPACES, PORTS, RECORDS
 
 # The settings that make the limit of each verdict that stays held.
 _LIMITS = {
-    "weakened": ("maxWeakened", "tenants", "maxRemovals", "maxRemovalRatio"),
+    "weakened": ("maxWeakened",),
     "moved": ("maxMoves", "tenants", "hostPolicy"),
     "retargeted": ("maxRetargeted",),
 }
@@ -23,7 +23,7 @@ def limit(verdict, settings, count):
     )
     limits = {
         "removed": removals,
-        "weakened": settings.get("maxWeakened", removals if settings.get("tenants") else 0),
+        "weakened": settings.get("maxWeakened", 0),
         "moved": settings.get("maxMoves", 0),
         "retargeted": max(settings.get("maxRetargeted", 10), int(0.3 * count)),
     }

@@ -327,7 +327,9 @@ def test_a_key_that_may_not_list_private_resources_publishes_as_before(stack):
 
 def test_rules_that_the_key_may_not_read_are_not_taken_for_none(stack):
     stack.up(Apply("red/a"), Apply("red/b"))
-    stack.up(Edit("a", "rules", ("deny path /*",)), Forbid("listResourceRules"), Delete("red/a"))
+    stack.up(Edit("a", "rules", ("deny path /*",)), Forbid("listResourceRules"))
+    stack.up(Delete("red/a"), code=8)
+    stack.do(Up(acknowledge="a"))
 
     stack.up(Apply("red/a"), code=8)
 

@@ -5,7 +5,6 @@ import json
 import pytest
 
 from dev.pangolin_api import V1_22
-from dev.pangolin_api.store import ACTIONS
 from tests.histories import dashboard, doors, objects, replaying, steps
 from tests.histories.luck import Luck
 from tests.support.facts import mentions
@@ -292,14 +291,6 @@ def test_a_failed_read_closes_the_host_until_it_has_been_read(lab, path):
     assert (lab.up().code, A in lab.ids) == (0, False)
 
 
-def test_what_the_key_may_not_list_does_not_count(lab):
-    deployed(lab, edits=[("link", True)])
-    lab.server.allow(lab.server.key, "home", set(ACTIONS) - {"listAccessTokens"})
-    lab.delete("a")
-
-    assert (lab.up().code, A in lab.ids) == (0, False)
-
-
 @pytest.mark.parametrize("settings", [{"hostPolicy": None}, {}])
 def test_after_the_removal_of_a_closed_host_another_namespace_gets_a_new_resource(lab, settings):
     lab.settings |= settings
@@ -397,11 +388,11 @@ def test_a_refused_run_closes_nothing_and_its_digest_deletes_nothing_made_by_han
 
 
 @pytest.mark.parametrize("way", ["own", "controller", "gateway", "backends"])
-def test_enabled_false_on_the_source_deletes(lab, way):
+def test_enabled_false_on_the_source_only_closes(lab, way):
     deployed(lab, way)
     lab.expose("a", way, enabled="false")
 
-    assert (lab.up().code, A in lab.ids) == (0, False)
+    assert (lab.up().code, A in lab.ids) == (8, True)
 
 
 def test_a_dropped_opt_in_closes_whatever_the_limit(lab):

@@ -316,7 +316,8 @@ def admits_stranger(lab, word="a"):
     ids=str,
 )
 def test_the_login_stays_while_something_else_asks_for_protection(lab, old, new, named):
-    deploy(lab, WITH_ANN | old)
+    # By default, an unknown key would refuse the new host.
+    deploy(lab, WITH_ANN | old, foreignProtection="warn")
 
     objection = assert_stays_held(lab, deploy(lab, NO_SSO | new))
 

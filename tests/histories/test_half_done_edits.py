@@ -6,7 +6,7 @@ import pytest
 
 from tests.histories import dashboard, objects
 from tests.support.facts import mentions
-from tests.support.rebuilding import WAYS, host, new_lab
+from tests.support.rebuilding import WAYS, digest, host, new_lab
 
 A = host("a")
 OLD, NEW = "192.168.1.20", "192.168.1.21"
@@ -145,8 +145,10 @@ def test_switching_a_host_off_names_only_what_the_dashboard_has_added(lab, way):
         dashboard.edit(lab.server, "a", part, value=True)
     lab.expose("a", way, enabled="false", **own)
 
-    [removal] = json.loads(lab.pic("diff", "--output", "json").out)["removed"]
-    result = lab.up()
+    approval = digest(lab.up(), A)
+    review = lab.pic("diff", "--output", "json", acknowledge=approval)
+    [removal] = json.loads(review.out)["removed"]
+    result = lab.up("--acknowledge", approval)
 
     assert removal["loses"] == ["its password", "its share links (1)"]
     assert mentions(result.out, *removal["loses"])
@@ -172,7 +174,7 @@ def test_a_removed_port_names_its_proxy_protocol(lab):
 
     for output in ("text", "markdown"):
         assert mentions(lab.pic("diff", "--output", output).out, "PROXY protocol")
-    result = lab.up("--log-format=json")
+    result = lab.up("--log-format=json", "--acknowledge", digest(lab.up(), "tcp:15432"))
 
     [line] = (line for line in (result.out + result.err).splitlines() if "resource deleted" in line)
     assert mentions(json.loads(line)["loses"], "PROXY protocol")

@@ -14,7 +14,7 @@ def test_the_offline_review_agrees_with_that_of_the_deployed_base():
 
     assert not any(found for _, found in results), "\n".join(search.report(SEED, results))
     met = {it for traits, _ in results for it in traits}
-    parts = "created", "removed", "updated", "public", "weakened", "held weakened"
+    parts = "created", "removed", "updated", "public", "held weakened"
     assert met >= {f"review: {it}" for it in parts}
     assert met >= {f"target: {it}" for it in ("pangolin", "pangolin-api", "pihole")}
 

@@ -42,7 +42,8 @@ def test_a_rule_is_broken_only_if_pic_cannot_see_its_cause(symptom, history):
     replaying.check([POLICY, *history])
 
     with replaying.new_world() as world:
-        for step in [POLICY, *history, Up()]:
+        # With hold, pic would not expose the host at a proxy that it cannot read.
+        for step in [POLICY, Set({"foreignProtection": "warn"}), *history, Up()]:
             if isinstance(step, Up):
                 _make_harmless(world.site.cluster)
             world.do(step)

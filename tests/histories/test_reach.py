@@ -3,7 +3,7 @@
 import pytest
 
 from pic.planning.hosts import reached
-from pic.planning.sources.foreign import lost_annotations
+from pic.planning.hosts.foreign_protection import ForeignProtectionCheck
 from tests.histories import replaying
 from tests.histories.steps import (
     CLUSTER_ADDRESS,
@@ -76,7 +76,7 @@ def test_by_default_only_a_new_host_is_refused_for_a_login_that_nothing_applies(
 
 
 def test_the_referee_notices_a_new_host_without_its_login(monkeypatch):
-    monkeypatch.setattr(lost_annotations, "keeps_strangers_out", lambda _: False)
+    monkeypatch.setattr(ForeignProtectionCheck, "check_host", lambda _, merged: merged)
     history = [Filter("red/a", "login"), Apply("red/a"), Up()]
 
     assert symptoms(history, lambda _: None) == ["a new host is public without its filter"]
@@ -252,7 +252,7 @@ LOGIN, NONE = Filter("red/a", "login"), Filter("red/a", "")
             _hide_siblings,
         ),
         (
-            "nothing warns that a host has lost the login of its proxy",
+            "a host that has lost the login of its proxy is not blocked",
             [LOGIN, THROUGH, Up(), NONE, Up()],
             _hide_logins,
         ),

@@ -228,8 +228,7 @@ def test_a_list_of_countries_does_not_make_up_for_a_lost_login_at_the_gateway(st
     assert stack.gets_in(country="DE")
     stack.site.delete("SecurityPolicy", "red", "a")
 
-    assert stack.up().warnings(HOST, "ProxyLoginLost")
-    assert stack.pic("status").code == 6
+    assert (stack.up().code, stack.gets_in(country="DE")) == (8, False)
 
 
 @pytest.mark.parametrize(

@@ -228,7 +228,8 @@ def test_any_login_method_is_enough(lab, part, value):
     [REQUIRED, {**REQUIRED, "sso": "false"}, {"require_login": "ture"}, {"require_logn": "true"}],
 )
 def test_a_new_host_without_its_required_login_is_refused(lab, annotations):
-    lab.settings["defaultLogin"] = True
+    # With hold, the misspelt key would be the only cause that pic names.
+    lab.settings |= {"defaultLogin": True, "foreignProtection": "warn"}
 
     run = deploy(lab, **annotations)
 

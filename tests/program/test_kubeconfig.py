@@ -33,6 +33,7 @@ def account(tmp_path: Path) -> Path:
 
 
 def run(environment: Mapping[str, str], account: Path, **config: str) -> ProgramRun:
+    config = {"targets": "pangolin", **config}
     values = {**BOUND, **{f"pic:{key}": value for key, value in config.items()}}
     return engine.run(lambda: program.run(environment, service_account=account), values)
 

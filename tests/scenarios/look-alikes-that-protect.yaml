@@ -1,6 +1,8 @@
 what: A key that looks like sso or block-access protects unless it plainly says false, and the right
   key is named. Under another tool's prefix, it refuses the new host.
 area: annotations
+settings:
+  foreignProtection: warn
 manifests: |
   apiVersion: networking.k8s.io/v1
   kind: Ingress

@@ -1,6 +1,6 @@
 what: Of the other annotations, enabled and tunnel-name count. A port gets no health check.
 area: ports
-settings: {targets: [pangolin-api], portPolicy: {shop: ['tcp:15432']}}
+settings: {foreignProtection: warn, targets: [pangolin-api], portPolicy: {shop: ['tcp:15432']}}
 schema: api
 manifests: |
   apiVersion: v1

@@ -1,6 +1,8 @@
 what: An unknown annotation with the prefix is reported with the nearest known one, or with all of
   them. It refuses a new public host.
 area: annotations
+settings:
+  foreignProtection: warn
 manifests: |
   apiVersion: networking.k8s.io/v1
   kind: Ingress

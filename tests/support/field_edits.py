@@ -107,7 +107,6 @@ EDITS = {
     "backend-off": FieldEdit("targets.enabled", "targets", set_backend(enabled=False)),
     "backend-gone": FieldEdit("targets", "targets", delete_backend),
     "backend-added": FieldEdit("targets", "targets", add_backend()),
-    "backend-parked": FieldEdit("targets", "disabledTargets", add_backend(enabled=False)),
     "path": FieldEdit("targets.path", "path", set_backend(path="/b"), path="/a"),
     "path-added": FieldEdit("targets.path", "path", set_backend(path="/b", pathMatchType="prefix")),
     "path-gone": FieldEdit(

@@ -4,8 +4,10 @@
 """
 
 from collections.abc import Mapping, Sequence
+from contextlib import nullcontext
 from dataclasses import dataclass, field, replace
 from typing import Any
+from unittest.mock import patch
 
 from dev.gateway_api.objects import HOST, Object, gateway, listener, named, route, rule
 from pic.model.access_control.access import AccessRule
@@ -26,6 +28,7 @@ from pic.model.published import (
 )
 from pic.model.resource_id import ResourceId
 from pic.model.snapshot import Snapshot, Unreadable
+from pic.planning.guard.verdicts import Verdicts
 from pic.run import plan_steps
 from pic.run.stack_config import StackConfig
 from pic.snapshot import assemble
@@ -47,6 +50,8 @@ class Change:
         dashboard: The parts of its access that someone gives `HOST` after the first run.
         live: The fields that its live resource has from then on.
         snapshot: The fields of each snapshot that come from none of the objects.
+        deletes_additions: Whether the earlier runs delete a host in spite of what the dashboard
+            has added, as releases before 0.11.0 did for `enabled: "false"`.
     """
 
     runs: Sequence[Sequence[Object]]
@@ -55,6 +60,7 @@ class Change:
     dashboard: Mapping[str, Any] = field(default_factory=dict)
     live: Mapping[str, Any] = field(default_factory=dict)
     snapshot: Mapping[str, Any] = field(default_factory=dict)
+    deletes_additions: bool = False
 
     def plan(self, **settings: object) -> Plan:
         """Return the plan of the last run."""
@@ -65,7 +71,9 @@ class Change:
         world = World(**{**API, "readSecrets": True, **self.settings})
         deployed = Snapshot(registers={}, records=())
         for objects in self.runs[:-1]:
-            plan = plan_steps.build_plan(*self._prepare_run(world, objects, deployed))
+            deleting = patch.object(Verdicts, "is_deleted_on_purpose", return_value=True)
+            with deleting if self.deletes_additions else nullcontext():
+                plan = plan_steps.build_plan(*self._prepare_run(world, objects, deployed))
             deployed = tenants.deployed(deployed, plan)
             if world.config.settings.capabilities.direct:
                 deployed = replace(deployed, live=tuple(map(self._observe_host, deployed.live)))
@@ -159,8 +167,8 @@ def edit_at_traefik(*runs: Sequence[Object], **settings: object) -> Change:
     )
 
 
-def edit_at_gateway(*runs: Sequence[Object]) -> Change:
-    return Change([[gateway(), *objects] for objects in runs], {"gateways": [THROUGH]})
+def edit_at_gateway(*runs: Sequence[Object], **settings: object) -> Change:
+    return Change([[gateway(), *objects] for objects in runs], {"gateways": [THROUGH], **settings})
 
 
 RECORD = {"pihole.io/register": "true"}
@@ -229,6 +237,7 @@ CHANGES = {
     "return without the dashboard's protection": Change(
         [[WEB], [WEB], [make_ingress(enabled="false")], [WEB]],
         dashboard={"enabled": False, "certificate": True, "shared": 3},
+        deletes_additions=True,
     ),
     "unread rules end": Change(
         [[make_ingress(sso_roles="Devs")], [make_ingress(**PRIVATE)]],
@@ -318,7 +327,9 @@ CHANGES = {
     "unreadable spec": edit_at_traefik(
         [PROXIED, with_spec(make_stranger(), rules=[{"host": HOST, "http": 1}])]
     ),
-    "list of another proxy": edit_at_traefik([with_keys(PROXIED, NGINX_LIST)]),
+    "list of another proxy": edit_at_traefik(
+        [with_keys(PROXIED, NGINX_LIST)], foreignProtection="warn"
+    ),
     "list at a denied path": edit_at_traefik(
         [
             make_proxied(rules="- deny path /admin*\n- deny path /admin*/*"),
@@ -338,7 +349,7 @@ CHANGES = {
         [[gateway(listener(filters=[EXTENSION])), route()]], {"gateways": [THROUGH]}
     ),
     "external check of a route ends": edit_at_gateway(
-        [route(rule(filters=[{"type": "ExternalAuth"}]))], [route()]
+        [route(rule(filters=[{"type": "ExternalAuth"}]))], [route()], foreignProtection="warn"
     ),
     "policy of a Gateway": Change(
         [[gateway(gatewayClassName="envoy"), route(), POLICY]], {"gateways": [THROUGH]}

@@ -10,6 +10,8 @@ from tests.support.controllers import PORTS, stack_with_traefik
 NEW_CLUSTER = "99999999-2222-3333-4444-555555555555"
 IP = "192.168.0.9"
 WAYS = ("own", "controller", "gateway", "backends")
+# pic cannot read the policies of this class, so each new host would need an approval.
+TRUSTED = {"trusted": ["GatewayClass example"]}
 _PLATFORM = {"Service", "Gateway", "Namespace"}
 
 
@@ -29,7 +31,7 @@ class Lab:
             "piholeAnnotate": False,
             "sources": ["ingress", "httproute"],
             "gateways": [
-                {"gateway": "edge/public", "target": "gateway", "service": "proxy:80"},
+                {"gateway": "edge/public", "target": "gateway", "service": "proxy:80"} | TRUSTED,
                 {"gateway": "edge/direct"},
             ],
         }

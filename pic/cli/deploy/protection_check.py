@@ -107,7 +107,9 @@ def _read_and_check(
         found = list(record.findings_before)
     hosts = found + _build_loss_blocks(record)
     if record.is_audit and record.context:
-        hosts += protection_findings.list_unverified_gains(record.context.plan.notices)
+        named = {block.name for block in hosts}
+        gains = protection_findings.list_unverified_gains(record.context.plan.notices)
+        hosts += [block for block in gains if block.name not in named]
     unread = [str(failure) for failure in survey.context.plan.unread]
     if hosts or unread:
         return ProtectionCheck(hosts, _make_error(hosts, unread))

@@ -212,11 +212,13 @@ def _choose_target(
     if pihole := target.offer_pihole(settings, ask):
         return pihole
     # A variable must not take a stack away from the operator that a flag names.
-    if settings.has_tunnel_namespace and "pangolinUrl" not in given:
-        return target.OPERATOR
+    if settings.has_tunnel_namespace:
+        settings = replace(settings, pangolin_url="")
     has_operator = not any(_find_missing_crds(transport))
     if chosen := target.offer(given, settings, ask, has_operator=has_operator):
         return chosen
+    if settings.has_tunnel_namespace:
+        return target.OPERATOR
     if not is_asked:
         raise SettingsError([target.UNNAMED])
     return target.OPERATOR if has_operator else {}

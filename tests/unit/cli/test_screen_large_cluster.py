@@ -10,6 +10,7 @@ import pytest
 from pic.engine.outcome.events import Outcome
 from pic.model.notices import Notice, Reason, Ref
 from pic.report.plans.text import format_notice_text
+from pic.settings.stack_file import StackFile
 from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.command_line import lines_with
 from tests.support.deploying import Capture, UseEngine
@@ -19,6 +20,12 @@ from tests.support.wording import says
 COLUMNS, LINES = 80, 24
 HOSTS, STANDING = 500, 200
 OTHER = "b.example.com"
+
+
+@pytest.fixture(autouse=True)
+def lenient(root):
+    """Expose the hosts with an unknown annotation, so that each has one standing notice."""
+    StackFile(root, "prod").write_settings({"foreignProtection": "warn"})
 
 
 def cluster_of(count: int, standing: int) -> list[dict[str, Any]]:

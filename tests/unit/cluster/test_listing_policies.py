@@ -49,7 +49,7 @@ def test_forbidden_policies_get_one_warning_where_they_matter(
     served, settings, routes, count, tmp_path
 ):
     unread = read(Answer({"kind": "Status", "message": "no"}, 403), tmp_path, served)
-    world = World(**settings)
+    world = World(**{"foreignProtection": "warn", **settings})
 
     hosts = world.see(gateway(), *routes, *({**it, "kind": "SecurityPolicy"} for it in unread))
 

@@ -81,7 +81,7 @@ def test_a_text_is_reported_again_only_if_the_text_or_the_ingress_changes() -> N
 
 
 def test_the_warning_of_an_opening_is_posted_and_leaves_the_next_run_idle() -> None:
-    texts = event_texts.build_warning_texts([notice("a", Reason.OPENED_UNAPPROVED)], [WEB])
+    texts = event_texts.build_warning_texts([notice("a", Reason.AUTO_APPROVED)], [WEB])
 
     assert (len(texts), event_texts.list_digests(texts)) == (1, [])
 

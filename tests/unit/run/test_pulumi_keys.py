@@ -51,7 +51,11 @@ def servers(tmp_path, monkeypatch):
 
 @pytest.fixture
 def pic(capsys, tmp_path):
-    return lambda *words: run_pic(capsys, *words, PATH="", **equipped(tmp_path / "home"))
+    def run(verb, *words):
+        named = ["--tunnel-namespace=prod", "--register-namespace=pic"] if verb == "init" else []
+        return run_pic(capsys, verb, *words, *named, PATH="", **equipped(tmp_path / "home"))
+
+    return run
 
 
 def write_keys(**keys):

@@ -12,6 +12,7 @@ from pic.run import stack_config
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.settings.stack_file import EXAMPLE, FOLDER, StackFile
+from pic.settings.targets import TargetName
 from tests.support.api import CLUSTER, REMEMBERING
 from tests.support.pihole_cluster import PASSWORD, TARGET_IP, pihole_settings
 from tests.support.wording import says
@@ -89,7 +90,12 @@ def test_every_flag_of_another_form_is_in_the_error() -> None:
 def test_without_a_stack_the_objects_of_every_stack_are_ours(tmp_path: Path) -> None:
     config = stack_config.load(tmp_path, None, ["adopt=true"], {})
 
-    assert config == StackConfig(Settings(adopt=True), "pic.offline", Ownership("", adopt=True), ())
+    assert config == StackConfig(
+        Settings(adopt=True, targets=(TargetName.PANGOLIN_API,)),
+        "pic.offline",
+        Ownership("", adopt=True),
+        (),
+    )
 
 
 def test_a_deployment_has_its_stack_label_and_the_earlier_stack() -> None:
@@ -102,6 +108,7 @@ def test_a_deployment_has_its_stack_label_and_the_earlier_stack() -> None:
         "pic.prod",
         Ownership("pic.prod", adopt=True, earlier="pic.old"),
         (),
+        names_targets=False,
     )
 
 

@@ -47,7 +47,7 @@ def test_the_table_shows_defaults_in_the_notation_of_a_stack_file() -> None:
         "maxRemovalRatio": "0.2",
         "removalWindow": "24h",
         "piholeTakeOver": "none",
-        "foreignProtection": "",
+        "foreignProtection": "hold",
         "tenants": "many",
     }
 

@@ -157,7 +157,7 @@ def test_held_changes_and_warnings_are_above_the_questions(
     err = at_terminal(monkeypatch)
     engines(FakeEngine(root, None))
 
-    assert run_pic(capsys, "up", NO_COLOR="1")[0] == 1
+    assert run_pic(capsys, "up", "--config=foreignProtection=warn", NO_COLOR="1")[0] == 1
     order = [HOST, "--acknowledge", "UnknownAnnotation", "+ new.example.com", "Approve?", "Deploy?"]
     assert says(err.getvalue(), *order)
     assert sorted(order, key=err.getvalue().index) == order

@@ -182,6 +182,8 @@ def test_a_block_that_is_not_written_is_named_until_a_run_deploys_it(lab):
     assert "1 resource failed" in summary
 
     lab.server.luck = Luck()
+    # With the flag, the run in which an operator's host gains its block would fail.
+    assert lab.up().code == 0
     code, _, summary = run_schedule(lab)
     assert code == 0
     assert says(summary.splitlines()[-1], "2 hosts")
@@ -251,14 +253,33 @@ def test_a_surplus_backend_of_a_ready_object_is_no_missing_protection(lab):
 
 
 @with_operator
-@pytest.mark.parametrize("word", ["wiki", "new"])
-def test_the_operator_has_until_the_next_run_to_answer(lab, word):
+def test_the_operator_has_until_the_next_run_to_answer(lab):
     lab.site.cluster.operator_status = {}
-    lab.expose(word, sso="true", block_access="true")
+    lab.expose("new", sso="true", block_access="true")
 
     first, second = lab.up(FLAG), lab.up(FLAG)
 
-    assert (first.code, second.code, list_unprotected(second.err)) == (0, 6, [host(word)])
+    assert (first.code, second.code, list_unprotected(second.err)) == (0, 6, [host("new")])
+
+
+@with_operator
+def test_with_the_flag_a_block_for_an_existing_host_fails_its_one_run(lab):
+    lab.expose("wiki", sso="true", block_access="true")
+
+    first, second = lab.up(FLAG), lab.up(FLAG)
+
+    assert (first.code, list_unprotected(first.err), second.code) == (6, [WIKI], 0)
+
+
+@with_operator
+def test_a_stack_that_names_neither_target_nor_tunnels_ends_with_2_until_it_has_an_object(lab):
+    unnamed = {"targets": None, "tunnelNamespace": None}
+    assert lab.up(**unnamed).code != 2
+
+    with new_lab() as fresh:
+        fresh.expose("wiki")
+        run = fresh.up(**unnamed, defaultTunnel="home")
+        assert (run.code, "pic:targets" in run.err) == (2, True)
 
 
 @with_operator

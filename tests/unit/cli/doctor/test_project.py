@@ -91,14 +91,6 @@ def test_remarks_on_the_settings_are_advice(checkout: FakeCheckout) -> None:
     assert passes(found, "stack", "stacks/Pulumi.prod.yaml", 1, *facts)
 
 
-def test_one_team_without_a_limit_is_warned_about_lost_logins(checkout):
-    StackFile(checkout.root, "prod").write_settings({"tenants": "one"})
-
-    _, (_, found) = project.read_stack(checkout.context())
-
-    assert passes(found, "approvals", "pic:tenants", "pic:maxWeakened", 0)
-
-
 @pytest.mark.parametrize("pair", ["maxWeakened=0", "maxWeakened=3", "targets=pihole"])
 def test_one_team_with_a_limit_or_without_hosts_is_not_warned(checkout, pair):
     pihole = {"piholeUrl": "https://pihole.example", "piholeTargetIp": "192.0.2.1"}

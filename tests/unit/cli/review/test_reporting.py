@@ -50,7 +50,7 @@ def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Work in a checkout with one stack and a snapshot file, but without a kubeconfig."""
     monkeypatch.chdir(tmp_path)
     StackFile(tmp_path, "prod").write_settings(
-        {"clusterId": "cluster-1", "tunnelNamespace": "pangolin"}
+        {"clusterId": "cluster-1", "tunnelNamespace": "pangolin", "foreignProtection": "warn"}
     )
     (tmp_path / "prod.json").write_text(snapshot())
     for folder in (BRANCH, MAIN):

@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from pic.cli.setup import bind
-from pic.cli.setup.register import BINDINGS, QUESTION
+from pic.cli.setup.register import BINDINGS
 from pic.cluster.listing import CORE, IDENTITY, PANGOLIN, StatusError
 from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
@@ -35,10 +35,12 @@ class Cluster:
     def get(self, path: str) -> object:
         if path == IDENTITY:
             return {"metadata": {"uid": THIS_CLUSTER}}
+        if "/configmaps" in path:
+            return {"kind": "ConfigMapList", "metadata": {}, "items": []}
         if path.startswith(f"{CORE}/namespaces/"):
             return {"metadata": {}}
         if path.startswith(BINDINGS):
-            raise StatusError(404, "not found")
+            return {"subjects": [{"namespace": "pic"}]}
         if path == PANGOLIN:
             return {"resources": [{"name": name} for name in answer(self.kinds)]}
         assert path == f"{PANGOLIN}/pangolintunnels?limit=500"
@@ -139,7 +141,7 @@ def test_a_new_stack_gets_the_cluster_id_and_the_namespace_of_the_tunnels(
             "pic:clusterId": THIS_CLUSTER,
             "pic:stackId": stack_id(tmp_path),
             "pic:tunnelNamespace": "tunnels",
-            "pic:registerNamespace": "tunnels",
+            "pic:registerNamespace": "pic",
         }
     }
 
@@ -165,7 +167,7 @@ def test_one_team_is_not_asked_about_its_tunnels(tmp_path: Path) -> None:
     assert chosen(tmp_path) == {
         "tenants": "one",
         "tunnelNamespace": "tunnels",
-        "registerNamespace": "tunnels",
+        "registerNamespace": "pic",
     }
 
 
@@ -173,10 +175,8 @@ def test_one_team_is_not_asked_about_its_tunnels(tmp_path: Path) -> None:
 def test_tunnels_in_no_or_several_namespaces_set_no_namespace_and_init_says_so(
     tmp_path: Path, tunnels: tuple[str, ...]
 ) -> None:
-    user = User(*(("", "") if tunnels else ()), "pic")
-    result = init(tmp_path, Cluster(*tunnels), user=user)
+    result = init(tmp_path, Cluster(*tunnels))
 
-    assert user.questions[-1] == QUESTION
     assert not is_ready(result)
     assert ends(result, 0, *tunnels, "--tunnel-namespace", "--config tunnelNamespaces=.")
     assert stack_file(tmp_path) == {
@@ -189,42 +189,23 @@ def test_tunnels_in_no_or_several_namespaces_set_no_namespace_and_init_says_so(
 
 
 @pytest.mark.parametrize(
-    ("overrides", "register"),
+    "overrides",
     [
-        ({"tunnelNamespace": "mine"}, {"pic:registerNamespace": "mine"}),
-        ({"tunnelNamespaces": ["mine", "theirs"]}, {"pic:registerNamespace": "answer"}),
-        ({"tunnelNamespaces": ["."]}, {"pic:registerNamespace": "answer"}),
-        ({"targets": ["pihole"]}, {"pic:registerNamespace": "answer"}),
-        ({"tunnelNamespace": "mine", "registerNamespace": "register"}, {}),
+        {"tunnelNamespace": "mine"},
+        {"tunnelNamespaces": ["mine", "theirs"]},
+        {"tunnelNamespaces": ["."]},
+        {"targets": ["pihole"]},
+        {"tunnelNamespace": "mine", "registerNamespace": "register"},
     ],
 )
 def test_namespaces_of_the_user_are_kept_and_pihole_alone_needs_none_of_tunnels(
-    tmp_path: Path, overrides: dict[str, object], register: dict[str, object]
+    tmp_path: Path, overrides: dict[str, object]
 ) -> None:
-    user = User("answer")
+    user = User()
     result = init(tmp_path, Cluster("tunnels", "mine"), overrides, user)
 
-    assert "--tunnel-namespace" not in result.text
-    assert bool(user.questions) is ("answer" in register.values())
-    assert stack_file(tmp_path) == {
-        "config": {f"pic:{key}": value for key, value in overrides.items()}
-        | {"pic:clusterId": THIS_CLUSTER, "pic:stackId": stack_id(tmp_path)}
-        | register
-    }
-
-
-def test_a_stack_without_a_namespace_for_its_register_lacks_one(tmp_path: Path) -> None:
-    result = init(tmp_path, Cluster(), {"tunnelNamespaces": "."})
-
-    assert ends(result, 5, "pic init --stack prod --register-namespace kube-system")
-
-
-def test_an_answer_that_is_no_namespace_is_asked_again(tmp_path: Path) -> None:
-    user = User("Not one", "pic")
-    init(tmp_path, Cluster(), user=user)
-
-    assert says(user.questions[1], "pic:registerNamespace", "Not one")
-    assert chosen(tmp_path) == {"registerNamespace": "pic"}
+    assert ("--tunnel-namespace" in result.text, user.questions) == (False, [])
+    assert chosen(tmp_path) == {"registerNamespace": "pic", **overrides}
 
 
 def test_enter_at_each_question_ends_with_why_nothing_would_be_exposed(tmp_path: Path) -> None:
@@ -233,7 +214,7 @@ def test_enter_at_each_question_ends_with_why_nothing_would_be_exposed(tmp_path:
 
     assert says(user.questions[1])
     assert not is_ready(result)
-    assert ends(result, 5, "--tunnel-namespace tunnels")
+    assert ends(result, 0, "--tunnel-namespace tunnels")
 
 
 @pytest.mark.parametrize(

@@ -51,16 +51,34 @@ def transport(api, tmp_path):
 
 
 @pytest.fixture
-def choose(transport):
-    return lambda **given: register.choose_namespace(
-        transport, Settings(**{"targets": API, **given}), lambda _: ""
-    )
+def file(tmp_path):
+    return StackFile(tmp_path, "prod")
+
+
+@pytest.fixture
+def choose(file, transport):
+    """Return the choice of a script, after checking that Enter at a terminal gives the same."""
+
+    def choose(**given):
+        chosen = register.choose_namespace(file, transport, Settings(targets=API, **given), None)
+        assert at_terminal(file, transport, **given) == (chosen, [])
+        return chosen
+
+    return choose
+
+
+def remove_usual_namespace(api):
+    api.refuse(f"{listing.CORE}/namespaces/pic", 404, "not found")
+
+
+def test_a_new_stack_gets_the_usual_namespace_if_that_is_new(api, choose):
+    remove_usual_namespace(api)
+
+    assert choose() == choose(tunnel_namespace="net") == "pic"
 
 
 @pytest.mark.parametrize("account", ["up", "watch"])
 def test_a_new_stack_follows_the_roles_once_the_cluster_has_them(api, choose, account):
-    assert (choose(), choose(tunnel_namespace="net")) == ("kube-system", "net")
-
     allowed = apply_roles(api, account)
 
     assert choose() == choose(tunnel_namespace="net") == allowed
@@ -80,45 +98,21 @@ def test_a_new_stack_joins_the_registers_that_exist_or_may_exist(api, choose):
     assert (choose(), choose(tunnel_namespace="net")) == ("kube-system", "net")
 
 
-@pytest.mark.parametrize(
-    ("in_pic", "in_system", "expected"),
-    [(True, False, "pic"), (False, True, "kube-system"), (True, True, "kube-system")],
-)
-def test_a_limited_account_chooses_where_it_may_write(api, choose, in_pic, in_system, expected):
-    api.refuse(UP, 403, "forbidden")
-    allow(api, [in_pic, in_system])
-
-    assert choose() == expected
-
-
-def test_roles_in_another_namespace_do_not_count(api, choose):
+def test_a_script_stops_at_a_namespace_that_a_tenant_may_have_made(api, choose):
     api.set_answers(UP, Answer({"subjects": [{"name": "pic-up", "namespace": "platform"}]}))
 
-    assert choose() == "kube-system"
-
-
-def for_job(transport, answer="", **given):
-    return register.choose_for_job(transport, Settings(targets=API, **given), lambda _: answer)
-
-
-def test_a_job_gets_the_usual_namespace_unless_registers_are_elsewhere(api, transport):
-    api.refuse(f"{listing.CORE}/namespaces/pic", 404, "not found")
-    assert for_job(transport) == for_job(transport, tunnel_namespace="net") == "pic"
-    assert for_job(transport, "platform") == "platform"
-    assert for_job(transport, tunnel_namespace="net", cluster_id=CLUSTER) == "net"
-
-    set_registers(api, "kube-system", *config_maps(live_object("app.example.com")))
-
-    assert for_job(transport) == "kube-system"
-
-
-def test_the_token_of_a_job_goes_into_no_namespace_that_a_tenant_may_have_made(api, transport):
     with pytest.raises(SettingsError) as raised:
-        for_job(transport)
+        choose()
 
-    assert says(raised.value, "--register-namespace pic")
-    apply_roles(api)
-    assert for_job(transport) == "pic"
+    assert says(raised.value, "tenant", "--register-namespace pic")
+    assert choose(tenants=Tenants.ONE) == "pic"
+
+
+def test_a_script_that_may_not_write_in_the_usual_namespace_stops(api, choose):
+    allow(api, [False])
+
+    with pytest.raises(SettingsError, match="--register-namespace kube-system"):
+        choose()
 
 
 def test_a_new_stack_joins_the_register_of_a_job(api, choose):
@@ -136,7 +130,7 @@ def test_a_failed_request_chooses_nothing(api, choose):
     assert says(raised.value, "pic-up-cluster", "broken")
 
 
-def at_terminal(transport, of_project="", **given):
+def at_terminal(file, transport, **given):
     """Return the namespace that Enter leads to, and the questions."""
     questions = []
 
@@ -145,54 +139,42 @@ def at_terminal(transport, of_project="", **given):
         return ""
 
     settings = Settings(targets=API, **given)
-    chosen = register.choose_at_terminal(transport, settings, press_enter, of_project=of_project)
+    chosen = register.choose_namespace(file, transport, settings, press_enter)
     return chosen, questions
 
 
-def test_at_a_terminal_pic_asks_only_about_a_namespace_that_a_tenant_may_have_made(api, transport):
-    chosen, (question,) = at_terminal(transport)
+def test_at_a_terminal_pic_asks_about_a_namespace_that_a_tenant_may_have_made(file, transport):
+    chosen, (question,) = at_terminal(file, transport)
+
     assert chosen == "pic"
     assert says(question, "[pic]")
-    assert at_terminal(transport, tenants=Tenants.ONE) == ("pic", [])
-
-    api.refuse(f"{listing.CORE}/namespaces/pic", 404, "not found")
-
-    assert at_terminal(transport) == ("pic", [])
 
 
-def test_at_a_terminal_a_new_stack_joins_the_other_stacks(api, transport):
-    assert at_terminal(transport, of_project="platform") == ("platform", [])
-
-    set_registers(api, "kube-system", *config_maps(live_object("app.example.com")))
-
-    assert at_terminal(transport) == ("kube-system", [])
-
-
-def test_a_register_in_any_other_namespace_is_named_but_is_not_the_default(api, transport):
+def test_a_register_in_any_other_namespace_is_named_but_is_not_the_default(api, file, transport):
     api.refuse(f"{listing.CORE}/namespaces/pic", 404, "not found")
     items = [{"metadata": {"namespace": "shop", "name": "pic-lab-0"}}]
     listed = Answer({"kind": "ConfigMapList", "metadata": {}, "items": items})
     api.set_answers(f"{listing.CORE}/configmaps", listed)
 
-    chosen, (question,) = at_terminal(transport)
+    chosen, (question,) = at_terminal(file, transport)
 
     assert chosen == "pic"
     assert says(question, "shop")
 
 
-def test_a_user_who_may_create_no_namespace_is_offered_one_that_exists(api, transport):
+def test_a_user_who_may_create_no_namespace_is_offered_one_that_exists(api, file, transport):
     api.refuse(f"{listing.CORE}/namespaces/pic", 404, "not found")
     allow(api, [True, False])
 
-    assert at_terminal(transport)[0] == "kube-system"
+    assert at_terminal(file, transport)[0] == "kube-system"
     assert register.create_usual_namespace(transport, "pic") == ()
 
 
-def test_only_readable_stacks_of_this_cluster_choose_the_place(tmp_path):
+def test_only_readable_stacks_of_this_cluster_choose_the_place(tmp_path, choose):
     StackFile(tmp_path, "lab").write_settings(
         {"clusterId": CLUSTER, "registerNamespace": "platform"}
     )
     StackFile(tmp_path, "far").write_settings({"clusterId": "another", "registerNamespace": "pic"})
     StackFile(tmp_path, "broken").write_settings({"maxRemovals": "x"})
 
-    assert register.find_shared_namespace(StackFile(tmp_path, "prod"), CLUSTER) == "platform"
+    assert choose() == "platform"

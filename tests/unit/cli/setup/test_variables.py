@@ -35,7 +35,12 @@ def api(tmp_path, monkeypatch):
 
 
 def init(environment, overrides=None):
-    result = bind.bind_stack(Path.cwd(), "prod", overrides or {}, ENVIRONMENT | environment)
+    result = bind.bind_stack(
+        Path.cwd(),
+        "prod",
+        {"registerNamespace": "pic", **(overrides or {})},
+        ENVIRONMENT | environment,
+    )
     return result, StackFile(Path.cwd(), "prod").read_settings()
 
 

@@ -50,7 +50,7 @@ def explain(capsys: Capture, *words: str) -> tuple[int, str, str]:
 
 
 def test_an_exposed_host_shows_the_whole_way(capsys: Capture) -> None:
-    facts = (HOST, "login", "web.yaml:1", "spec.ingressClassName", "prod/default")
+    facts = (HOST, "login", "web.yaml:1", "spec.ingressClassName")
 
     assert prints(explain(capsys, HOST, *OFFLINE), 0, *facts, "pangolin.ingress.k8s.io/sso")
 

@@ -42,7 +42,7 @@ def mixed(lab):
     lab.install_controller()
     lab.ingress("red/shop", "a")
     lab.resource("a", CONTROLLER, sso=True, roles=("Devs",), password=True)
-    lab.resource("b", WEB, WEB | {"port": 81, "enabled": False})
+    lab.resource("b", WEB, WEB | {"port": 81, "path": "/api", "pathMatchType": "prefix"})
     lab.resource("c", WEB, WEB | {"port": 81})
     lab.resource("d", WEB, sso=True, rules=("allow path /hook/*",))
     lab.resource("e", {"ip": "gone.red.svc", "port": 80})

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from pic.cli import main
+from pic.cli.setup.register import BINDINGS
 from pic.cli.setup.target import API_QUESTION, FLAGS
 from pic.cluster.listing import CORE, PANGOLIN
 from pic.cluster.review_access import REVIEWS_PATH
@@ -43,6 +44,8 @@ def is_ready(api: Api, tunnels: Sequence[str] = ("net",)) -> None:
     kinds = ("pangolinresources", "pangolintunnels", "pangolinorganizations")
     api.set_answers(PANGOLIN, Answer({"resources": [{"name": name} for name in kinds]}))
     api.set_answers(REVIEWS_PATH, Answer({"status": {"allowed": True}}))
+    # pic's roles show that the namespace pic belongs to the platform team.
+    api.set_answers(BINDINGS, Answer({"items": [{"subjects": [{"namespace": "pic"}]}]}))
     objects = [{"metadata": {"namespace": it, "name": "default"}} for it in tunnels]
     api.set_objects(f"{PANGOLIN}/pangolintunnels", *objects)
     for kind in kinds:
@@ -74,7 +77,7 @@ def test_init_writes_the_stack_file_and_prints_the_next_steps(
 @pytest.mark.parametrize(
     ("flags", "warns"),
     [
-        ("", True),
+        ("--tunnel-namespace net", True),
         ("--config targets=pangolin", True),
         ("--pangolin-url https://api.example.com --pangolin-org home --site lab", False),
     ],
@@ -149,16 +152,15 @@ ALL_ANSWERS = "--tenants many --register-namespace pic --config targets=pangolin
 @pytest.mark.parametrize(
     ("stdin", "flags", "written"),
     [
-        (Keyboard, "", "hold"),
-        (Keyboard, "--tenants many", "hold"),
-        (Keyboard, "--config foreignProtection=warn", "warn"),
+        (Keyboard, "", "explicit"),
+        (Keyboard, "--tenants many", "explicit"),
         (Keyboard, "--config stackId=0a0a0a0a", None),
         (Keyboard, "--quiet", None),
         (Keyboard, ALL_ANSWERS, None),
         (io.StringIO, "", None),
     ],
 )
-def test_only_a_new_stack_for_which_init_asks_holds_foreign_protections(
+def test_only_a_new_stack_for_which_init_asks_approves_deliberate_edits(
     monkeypatch, api, stdin, flags, written
 ):
     is_ready(api)
@@ -166,10 +168,7 @@ def test_only_a_new_stack_for_which_init_asks_holds_foreign_protections(
     for keyboard, words in ((stdin(), flags.split()), (Keyboard(), [])):
         init_at_terminal(monkeypatch, keyboard, *words)
 
-        assert StackFile(Path.cwd(), "prod").read_settings().get("foreignProtection") == written
-        assert StackFile(Path.cwd(), "prod").read_settings().get("autoApprove") == (
-            written and "explicit"
-        )
+        assert StackFile(Path.cwd(), "prod").read_settings().get("autoApprove") == written
 
 
 @pytest.mark.parametrize(
@@ -186,31 +185,6 @@ def test_a_user_decides_whether_deliberate_edits_need_approval(
 
     assert StackFile(Path.cwd(), "prod").read_settings()["autoApprove"] == written
     assert ("autoApprove" in text) == (not flags)
-
-
-@pytest.mark.slow
-@pytest.mark.usefixtures("root")
-@pytest.mark.parametrize(
-    ("typed", "flags", "limit"),
-    [
-        ("one", "", "0"),
-        ("one", "--config maxWeakened=2", "2"),
-        ("", "--tenants one --config maxWeakened=0", "0"),
-        ("", "--tenants one", None),
-        ("", "--config tenants=one", None),
-    ],
-)
-def test_one_team_gets_a_limit_for_lost_logins_or_a_warning(request, api, typed, flags, limit):
-    monkeypatch, capsys = map(request.getfixturevalue, ("monkeypatch", "capsys"))
-    is_ready(api)
-
-    # The second run finds an existing stack file, whose meaning must stay.
-    for keyboard, words in ((Keyboard(typed), flags.split()), (Keyboard(), [])):
-        code, _ = init_at_terminal(monkeypatch, keyboard, *words)
-
-        stored = StackFile(Path.cwd(), "prod").read_settings()
-        assert (code, stored["tenants"], str(stored.get("maxWeakened"))) == (0, "one", str(limit))
-        assert ("--config maxWeakened=0" in capsys.readouterr().out) == (limit is None)
 
 
 @pytest.mark.parametrize(
@@ -249,14 +223,14 @@ def test_init_takes_an_empty_answer_as_the_default(
         "tunnelNamespaces",
         "clusterId",
         "stackId",
-        "foreignProtection",
+        "targets",
         "autoApprove",
     }
     assert asks_nothing(init_at_terminal(monkeypatch, Keyboard()), 0)
 
 
 @pytest.mark.parametrize("stdin", [Keyboard, io.StringIO])
-def test_only_a_user_at_a_terminal_gets_the_namespace_pic_created(monkeypatch, api, capsys, stdin):
+def test_a_new_stack_gets_the_namespace_pic_created(monkeypatch, api, capsys, stdin):
     is_ready(api)
     missing = Answer({"kind": "Status"}, 404)
     api.set_answers(f"{CORE}/namespaces/pic", missing, missing, Answer({"metadata": {}}))
@@ -264,12 +238,8 @@ def test_only_a_user_at_a_terminal_gets_the_namespace_pic_created(monkeypatch, a
     init_at_terminal(monkeypatch, stdin())
 
     created = [it.body for it in api.requests if (it.method, it.path) == ("POST", NAMESPACES)]
-    out = capsys.readouterr().out
-    if stdin is Keyboard:
-        assert list(map(json.loads, created)) == [{"metadata": {"name": "pic"}}]
-        assert says(lines_with(out, "created the namespace"), "pic")
-    else:
-        assert created == []
+    assert list(map(json.loads, created)) == [{"metadata": {"name": "pic"}}]
+    assert says(lines_with(capsys.readouterr().out, "created the namespace"), "pic")
 
 
 def test_with_the_url_in_a_variable_nothing_is_said_of_an_operator(root, monkeypatch, api, capsys):
@@ -317,7 +287,7 @@ def test_at_a_terminal_no_stack_is_written_that_exposes_nothing(
     code, out, _ = run_pic(capsys, "init", HOME=str(Path.cwd()), PATH="")
 
     assert (code, StackFile(Path.cwd(), "prod").path.exists()) == (5, False)
-    assert says(out.rpartition("\n\n")[2], remedy, "--config tenants=one --config maxWeakened=0")
+    assert says(out.rpartition("\n\n")[2], remedy, "--config tenants=one")
 
 
 def test_a_bad_answer_is_asked_again_and_loses_no_other(
@@ -342,7 +312,7 @@ def test_init_asks_only_at_a_terminal(
 ) -> None:
     is_ready(api)
 
-    assert asks_nothing(init_at_terminal(monkeypatch, stdin), 5)
+    assert asks_nothing(init_at_terminal(monkeypatch, stdin), 0)
 
 
 @pytest.mark.parametrize("flags", [["--quiet"], ["--log-format", "text"]])
@@ -353,7 +323,7 @@ def test_init_asks_nothing_where_it_must_be_quiet_or_writes_a_log(
 
     code, text = init_at_terminal(monkeypatch, Keyboard("one\npic\n"), *flags)
 
-    assert (code, "?" in text) == (5, False)
+    assert (code, "?" in text) == (0, False)
 
 
 def test_init_writes_nothing_if_it_cannot_review_the_permissions(
@@ -362,7 +332,7 @@ def test_init_writes_nothing_if_it_cannot_review_the_permissions(
     api.refuse(REVIEWS_PATH, 403, "no")
     api.set_answers(PANGOLIN, Answer({"resources": []}))
 
-    assert complains(run_pic(capsys, "init", "--stack", "prod"), 5, 403)
+    assert complains(run_pic(capsys, "init", "--tunnel-namespace", "net"), 5, 403)
     assert not (root / "stacks").exists()
 
 
@@ -386,8 +356,8 @@ def test_without_an_operator_init_names_the_flags_and_takes_them(
     api.set_answers(PANGOLIN, Answer({"resources": []}))
     flags = ["--pangolin-url", "https://api.example.com", "--pangolin-org", "home", "--site", "lab"]
 
-    code, out, _ = run_pic(capsys, "init", HOME=str(root))
-    assert (code, f"pic init --config targets=pangolin-api {FLAGS}" in out) == (5, True)
+    code, _, err = run_pic(capsys, "init", HOME=str(root))
+    assert (code, FLAGS in err, (root / "stacks").exists()) == (2, True, False)
     code, out, _ = run_pic(capsys, "init", *flags, "--register-namespace", "pic", HOME=str(root))
 
     assert (code, "export PANGOLIN_API_KEY" in out) == (0, True)
@@ -411,8 +381,7 @@ def test_without_an_operator_a_user_is_asked_for_pangolin(
 @pytest.mark.parametrize(
     ("tunnels", "flags", "expected"),
     [
-        (["net"], "", (5, "pic init --tunnel-namespace net")),
-        (["net"], "--register-namespace pic", (0, "pic init --tunnel-namespace net")),
+        (["net"], "--config targets=pangolin", (0, "pic init --tunnel-namespace net")),
         (["net"], "--tunnel-namespace nte", (0, "pic init --tunnel-namespace net")),
         ([], "--tunnel-namespace net", (0, "PangolinTunnel")),
         ([], "--register-namespace pic --config tunnelNamespaces=.", (0, "PangolinTunnel")),
@@ -459,7 +428,7 @@ def test_a_plain_init_names_the_schedule_that_its_flag_has_outdated(root, capsys
     words = ("init", "--tunnel-namespace", "net")
     run_pic(capsys, *words, "--ci=github", "--only=schedule", HOME=str(root), PATH="")
 
-    _, out, _ = run_pic(capsys, *words, "--register-namespace", "pic", HOME=str(root), PATH="")
+    _, out, _ = run_pic(capsys, *words, "--register-namespace", "net", HOME=str(root), PATH="")
 
     assert "pic-schedule-prod.yml no longer fits" in out
 
@@ -495,17 +464,10 @@ def test_a_stack_that_pulumi_has_created_is_new(root, monkeypatch, api):
 
     code, _ = init_at_terminal(monkeypatch, Keyboard())
 
-    expected = {"autoApprove": "explicit", "foreignProtection": "hold", "registerNamespace": "pic"}
+    expected = {"autoApprove": "explicit", "registerNamespace": "pic"}
     assert code == 0
     assert expected.items() <= file.read_settings().items()
     assert "v1:salt" in file.path.read_text()
-
-
-def test_a_script_learns_of_the_defaults_of_a_stack_that_pulumi_has_created(root, capsys, api):
-    is_ready(api)
-    write_pulumis_stack_file(root)
-
-    assert "foreignProtection=hold" in run_pic(capsys, "init", **equipped(root / "home"))[1]
 
 
 @pytest.mark.parametrize(
@@ -528,7 +490,7 @@ def test_a_stack_without_a_cluster_and_an_id_is_new_and_keeps_its_values(
 
     code, questions = init_at_terminal(monkeypatch, Keyboard(), "--backend", "file://state")
 
-    proposed = {"autoApprove": "explicit", "foreignProtection": "hold", "registerNamespace": "pic"}
+    proposed = {"autoApprove": "explicit", "registerNamespace": "pic"}
     assert code == 0
     assert (proposed | stored).items() <= file.read_settings().items()
     assert ("pic:autoApprove" in questions) == ("autoApprove" not in stored)
@@ -541,26 +503,30 @@ def test_a_stack_with_an_id_keeps_the_defaults_that_it_may_rely_on(root, monkeyp
 
     init_at_terminal(monkeypatch, Keyboard())
 
-    assert {"autoApprove", "foreignProtection"}.isdisjoint(file.read_settings())
+    assert "autoApprove" not in file.read_settings()
 
 
-@pytest.mark.parametrize(
-    ("stored", "is_hinted"),
-    [({"pangolinOrg": "home"}, True), ({"foreignProtection": "warn"}, False)],
-)
-def test_a_script_keeps_the_defaults_of_a_stack_with_a_setting_and_learns_of_them(
-    root, capsys, api, stored, is_hinted
-):
+def test_a_script_that_names_no_target_gets_no_operator(root, capsys, api):
     is_ready(api)
+
+    code, _, err = run_pic(capsys, "init", "--tenants", "one", **equipped(root / "home"))
+
+    assert (code, StackFile(root, "prod").path.exists()) == (2, False)
+    assert says(err, "--pangolin-url", "--tunnel-namespace")
+
+
+@pytest.mark.parametrize("has_operator", [True, False])
+def test_a_variable_does_not_change_the_target_of_a_stored_stack(root, capsys, api, has_operator):
+    is_ready(api)
+    if not has_operator:
+        api.set_answers(PANGOLIN, Answer({"resources": []}))
     file = StackFile(root, "prod")
-    file.write_settings(stored)
+    file.write_settings({"clusterId": CLUSTER, "tunnelNamespace": "net"})
 
-    _, out, _ = run_pic(capsys, "init", **equipped(root / "home"))
+    run_pic(capsys, "init", PANGOLIN_URL=api.server, PANGOLIN_ORG="home", **equipped(root / "home"))
 
-    assert ("foreignProtection=hold" in out) == is_hinted
-    assert file.read_settings().keys() - stored.keys() <= {
-        *("clusterId", "stackId", "registerNamespace", "tunnelNamespace")
-    }
+    stored = file.read_settings()
+    assert ("targets" in stored, stored["registerNamespace"]) == (False, "net")
 
 
 def test_a_new_stack_that_would_expose_nothing_stays_unbound_and_gets_no_job(
@@ -582,6 +548,6 @@ def test_each_init_says_where_the_state_goes(root, capsys, api):
     is_ready(api)
     machine = equipped(root / "home") | {"PULUMI_BACKEND_URL": f"file://{root}/elsewhere"}
 
-    outputs = [run_pic(capsys, "init", **machine)[1] for _ in range(2)]
+    outputs = [run_pic(capsys, "init", "--tunnel-namespace=net", **machine)[1] for _ in range(2)]
 
     assert [out.count(f"file://{root}/elsewhere") for out in outputs] == [1, 1]

@@ -8,6 +8,7 @@ import pytest
 from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
 from pic.cli.setup import bind
+from pic.cli.setup.register import BINDINGS
 from pic.cluster.listing import PANGOLIN
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.settings.stack_file import StackFile
@@ -24,6 +25,7 @@ def api(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Api]:
     monkeypatch.chdir(tmp_path)
     with serving() as server:
         server.set_answers(REVIEWS_PATH, Answer({"status": {"allowed": True}}))
+        server.set_answers(BINDINGS, Answer({"items": [{"subjects": [{"namespace": "pic"}]}]}))
         server.kubeconfig(tmp_path / ENVIRONMENT["KUBECONFIG"])
         yield server
 
@@ -48,12 +50,11 @@ def init(api: Api, pangolin: Pangolin, tmp_path: Path, capsys: pytest.CaptureFix
 
 
 def test_url_organisation_and_key_suffice(init: Init, pangolin: Pangolin, tmp_path: Path) -> None:
-    code, out = init()
+    code, _ = init()
 
     settings = StackFile(tmp_path, "prod").read_settings()
     assert (code, settings["defaultTunnel"]) == (0, "home")
-    assert settings["registerNamespace"] == "kube-system"
-    assert says(lines_with(out, "ConfigMap"), "kube-system")
+    assert settings["registerNamespace"] == "pic"
     assert pangolin.store.resources == {}
 
 
@@ -158,7 +159,7 @@ def test_a_new_stack_without_a_tunnel_can_change_to_the_api_as_init_says(
     api.set_answers(PANGOLIN, Answer({"resources": [{"name": name} for name in kinds]}))
     api.set_objects(f"{PANGOLIN}/pangolintunnels")
 
-    _, out, _ = run_pic(capsys, "init", HOME=str(tmp_path), PATH="")
+    _, out, _ = run_pic(capsys, "init", "--config=targets=pangolin", HOME=str(tmp_path), PATH="")
     assert "pic init --config targets=pangolin-api --pangolin-url URL" in out.splitlines()[-1]
     code, out = init("--config", "targets=pangolin-api")
 
@@ -185,7 +186,7 @@ def test_the_variables_are_the_defaults_unless_an_operator_is_named(
 
     settings = StackFile(tmp_path, "prod").read_settings()
     found = [settings.get(it) for it in ("targets", "pangolinUrl", "pangolinOrg")]
-    assert found == ([None] * 3 if flags else [["pangolin-api"], pangolin.url, ORG])
+    assert found == ([["pangolin"], None, None] if flags else [["pangolin-api"], pangolin.url, ORG])
 
 
 def test_a_user_who_accepts_each_default_gets_no_advice_against_one(api, pangolin, tmp_path):
@@ -202,29 +203,6 @@ def test_a_user_who_accepts_each_default_gets_no_advice_against_one(api, pangoli
     assert result.is_ready
     assert not any("URL" in it or "organisation" in it for it in questions)
     assert "--register-namespace" not in result.text
-
-
-def test_a_script_learns_why_it_got_the_operator_and_how_to_get_the_api(
-    init, api, pangolin, tmp_path, capsys
-):
-    kinds = ("pangolinresources", "pangolintunnels", "pangolinorganizations")
-    api.set_answers(PANGOLIN, Answer({"resources": [{"name": name} for name in kinds]}))
-    tunnel = {"metadata": {"namespace": "net", "name": "default"}}
-    api.set_objects(f"{PANGOLIN}/pangolintunnels", tunnel)
-
-    _, out, _ = run_pic(capsys, "init", HOME=str(tmp_path), PATH="", PANGOLIN_URL=pangolin.url)
-
-    assert says(lines_with(out, "PANGOLIN_URL"), "operator", "PangolinTunnel")
-    assert out.count("--config targets=pangolin-api") == 1
-    assert init("--config", "targets=pangolin-api")[0] == 0
-
-
-def test_a_script_learns_once_that_its_stack_is_less_strict(init, tmp_path):
-    first, second = init()[1], init()[1]
-
-    assert "--config foreignProtection=hold" in first
-    assert "foreignProtection" not in second
-    assert "foreignProtection" not in StackFile(tmp_path, "prod").read_settings()
 
 
 def test_a_boolean_from_a_flag_is_written_as_a_boolean(init, tmp_path):

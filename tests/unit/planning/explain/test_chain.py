@@ -13,6 +13,7 @@ from pic.settings.parse import Settings
 from tests.histories import objects
 from tests.support.controllers import HOST, MIDDLEWARES, PORTS, stack_with_traefik
 from tests.support.endpoints import endpoint_slice
+from tests.support.rebuilding import TRUSTED
 from tests.support.wording import says
 
 DIRECT = {"ingressClassName": "pangolin"}
@@ -217,7 +218,7 @@ def test_a_gateway_that_no_longer_accepts_the_route(stack, lead):
 
     entry = {"gateway": "red/public", "target": lead, "status": "require"}
     if lead == "gateway":
-        entry["service"] = "edge/traefik:80"
+        entry |= {"service": "edge/traefik:80"} | TRUSTED
     stack.settings |= {"sources": ["httproute"], "gateways": [entry], "controllers": None}
     stack.site.put("Gateway", "red", "public", objects.gateway({}, admits=True))
     route("True")
@@ -244,7 +245,7 @@ def test_a_gateway_that_no_longer_admits_the_namespace_fails_the_status(stack, h
         stack.site.put("Gateway", "red", "public", gateway)
         stack.site.put("HTTPRoute", "red", "a", route)
 
-    entry = {"gateway": "red/public", "target": "gateway", "service": "edge/traefik:80"}
+    entry = {"gateway": "red/public", "target": "gateway", "service": "edge/traefik:80"} | TRUSTED
     stack.settings |= {"sources": ["httproute"], "gateways": [entry], "controllers": None}
     apply(admits=True)
     assert (stack.up(), stack.pic("status").code) == (0, 0)
@@ -494,7 +495,7 @@ def test_the_headline_says_whether_a_host_is_down(stack, name, word):
 
 @pytest.mark.parametrize(("name", "flags"), [("disabled", []), ("blocked by hand", ["--full"])])
 def test_a_host_closed_by_hand_says_how_to_open_it_and_how_to_keep_it_closed(stack, name, flags):
-    stack.settings["tenants"] = "one"
+    stack.settings["maxWeakened"] = 1
     deploy(stack)
     BREAKS[name][0](stack)
 

@@ -134,7 +134,7 @@ def test_a_used_digest_never_works_again() -> None:
     assert choose_bucket(A) in third.register.buckets if third.register else False
 
 
-def test_no_login_goes_without_an_acknowledgement_unless_the_cluster_has_one_tenant() -> None:
+def test_no_login_goes_without_an_acknowledgement_even_for_one_team() -> None:
     hosts = [f"h{at}.example.com" for at in range(5)]
     world = cluster(
         [ingress(*hosts)],
@@ -148,8 +148,7 @@ def test_no_login_goes_without_an_acknowledgement_unless_the_cluster_has_one_ten
     assert weakened(settled()) == 5
     assert weakened(settled(max_weakened=4)) == 5
     assert weakened(settled(max_weakened=5)) == 0
-    assert weakened(settled(tenants=Tenants.ONE)) == 0
-    assert weakened(settled(tenants=Tenants.ONE, max_removals=4, max_removal_ratio=0)) == 5
+    assert weakened(settled(tenants=Tenants.ONE)) == 5
 
 
 def test_a_deleted_ingress_that_asked_for_login_leaves_its_sibling_with_the_login() -> None:

@@ -8,7 +8,7 @@ PREVIEWS = [f"p{at}.example.com" for at in range(10)]
 
 
 def test_no_ordinary_work_is_held_where_one_team_has_the_cluster() -> None:
-    settings = settled(tenants=Tenants.ONE, ephemeral=("preview",))
+    settings = settled(tenants=Tenants.ONE, ephemeral=("preview",), max_weakened=1)
     app = ingress(HOME, namespace="apps")
     day = {
         "the first host": [ingress(WWW, sso="true")],

@@ -4,9 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.notices import Reason
 from pic.planning.dns.requests import REGISTER
-from pic.settings.parse import Tenants
 from tests.support.tenants import PIHOLE, cluster, deployed, ingress, plan, settled
 from tests.support.wording import says
 
@@ -17,7 +15,6 @@ BEFORE = ingress(*HOSTS, sso="true")
 # The settings, the change that exceeds their limit of five, and the setting of that limit.
 CASES = {
     "removed": ({}, replace(BEFORE, class_name="typo"), "max_removals"),
-    "one team": ({"tenants": Tenants.ONE}, ingress(*HOSTS), "max_removals"),
     "weakened": ({"max_weakened": 5}, ingress(*HOSTS), "max_weakened"),
     "moved": ({"max_moves": 5}, ingress(*HOSTS, namespace="team", sso="true"), "max_moves"),
     "retargeted": (
@@ -162,20 +159,6 @@ def test_the_other_records_wait_after_one_approval():
     stack.up(asking, acknowledge=held.pop(f"{HOSTS[0]}/A"))
 
     assert (len(held), stack.up(asking)) == (5, held)
-
-
-def test_a_run_says_so_when_it_opens_a_host_because_no_limit_is_set():
-    def notices(**fields):
-        stack = Stack(tenants=Tenants.ONE, **fields)
-        stack.up(ingress(HOSTS[0], sso="true"))
-        assert stack.up(ingress(HOSTS[0])) == {}
-        return stack.plan.notices
-
-    [notice] = notices()
-
-    assert notice.reason is Reason.OPENED_UNAPPROVED
-    assert says(notice.message, HOSTS[0], "pic:tenants", "pic:maxWeakened")
-    assert notices(max_weakened=1) == ()
 
 
 @pytest.mark.parametrize("owned", [None, frozenset(), frozenset({"httpConfig.subdomain"})])

@@ -150,7 +150,7 @@ def test_the_hold_outlasts_the_other_host_and_ends_with_the_edit(lab):
     deploy(lab, SSO)
     deploy(lab, NO_SSO)
     lab.expose("a", enabled="false")
-    lab.up()
+    lab.up("--acknowledge", digest(lab.up(), host("a")))
     lab.up(ingressClasses=["other"])
 
     assert (lab.up().held, list(lab.ids)) == (HELD, [SECOND])

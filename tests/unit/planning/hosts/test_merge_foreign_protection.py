@@ -61,18 +61,18 @@ def test_each_cure_exposes_the_host():
         {f"{NGINX}enable-modsecurity": "true"},
     ],
 )
-def test_only_hold_refuses_a_host_that_was_public_before(written):
-    assert World().see(having(written)) == EXPOSED
-    assert World(foreignProtection="hold").see(having(written)) == {}
+def test_the_default_refuses_a_host_that_was_public_before(written):
+    assert World(foreignProtection="warn").see(having(written)) == EXPOSED
+    assert World().see(having(written)) == {}
 
 
-def test_a_policy_of_the_gateway_counts_but_an_unread_one_does_not():
+def test_a_policy_of_the_gateway_counts_and_so_does_an_unread_one():
     targets = [{"kind": "Gateway", "name": "public"}]
     policy = named("SecurityPolicy", "edge/guard", {"targetRefs": targets, "oidc": {"a": "b"}})
     unread = {"kind": "SecurityPolicy", "metadata": {"name": UNLISTED}}
 
     assert World().see(gateway(), route(), policy) == {}
-    assert World().see(gateway(), route(), unread) == EXPOSED
+    assert World().see(gateway(), route(), unread) == {}
 
 
 def test_a_live_host_is_blocked_once_the_setting_no_longer_excuses_its_login():
@@ -113,20 +113,13 @@ def test_the_name_of_a_policy_is_not_taken_for_an_annotation_of_an_unknown_tool(
     assert World(foreignProtection=setting).see(gateway(), route(), policy) == {}
 
 
-def test_a_host_behind_an_ingress_controller_only_gets_a_warning():
-    with controllers.stack_with_traefik() as stack:
-        stack.site.put("IngressClass", "", "traefik", {"spec": {"controller": "traefik.io/x"}})
-        stack.exposed(theirs={"konghq.com/plugins": "key-auth"})
-
-        assert stack.diff()["created"] == stack.diff(foreignProtection="warn")["created"]
-        assert stack.notices() == stack.notices(foreignProtection="warn")
-
-
 @pytest.mark.parametrize(
     ("backend", "held"), [(hand_made.WEB, []), (hand_made.ELSEWHERE, [Verdict.WEAKENED])]
 )
-def test_a_take_over_is_not_new_and_is_held_if_it_bypasses_the_old_backend(tmp_path, backend, held):
-    with publishing(tmp_path, take_over=(hand_made.HOST,)) as publisher:
+def test_with_warn_a_take_over_is_held_if_it_bypasses_the_old_backend(tmp_path, backend, held):
+    with publishing(
+        tmp_path, take_over=(hand_made.HOST,), foreign_protection=ForeignProtection.WARN
+    ) as publisher:
         publisher.ingresses(with_metadata(api.ingress("web", hand_made.HOST), annotations=LOGIN))
         made = hand_made.HandMade.of(publisher.server, targets=[backend])
 
@@ -172,8 +165,10 @@ def test_a_closed_host_does_not_return_as_a_public_one(
     assert not is_blocked_after_a_run()
 
 
-@pytest.mark.parametrize(("from_dashboard", "joins"), [("link", False), ("password", True)])
-def test_a_protected_path_joins_only_a_host_with_a_login(tmp_path, from_dashboard, joins):
+@pytest.mark.parametrize("from_dashboard", ["link", "password"])
+def test_a_protected_path_stays_closed_beside_what_the_dashboard_has_added(
+    tmp_path, from_dashboard
+):
     lab = deploy_wiki(tmp_path, from_dashboard)
     put_with_login(lab, "admin", "/admin")
 
@@ -181,7 +176,7 @@ def test_a_protected_path_joins_only_a_host_with_a_login(tmp_path, from_dashboar
 
     (live,) = dashboard.lives(lab.server.store, "a.example.com")
     serving = [target for target in lab.server.store.targets.values() if target["port"] != 1]
-    assert ("/admin" in str(serving), live.door.blocked) == (joins, False)
+    assert ("/admin" in str(serving), live.door.blocked) == (False, False)
 
 
 def test_the_chart_sets_a_value_only_if_its_user_does():
@@ -190,4 +185,4 @@ def test_the_chart_sets_a_value_only_if_its_user_does():
 
     found = [parse(derive_settings(it), {})[0].foreign_protection for it in (values, warning)]
 
-    assert found == [None, ForeignProtection.WARN]
+    assert found == [ForeignProtection.HOLD, ForeignProtection.WARN]

@@ -39,7 +39,11 @@ def test_a_claim_gets_a_digest_and_changes_nothing():
 def test_the_digest_moves_the_host_in_one_run_and_only_to_its_namespace(new, tenants):
     snapshot = world(ingress(A, namespace="evil", created="2020-01-01T00:00:00Z"), new)
 
-    planned = plan(snapshot, settled(acknowledge=offered(snapshot), tenants=tenants))
+    # For one team the move needs no digest, which then does not cover the loss of the login.
+    free = int(tenants is Tenants.ONE)
+    planned = plan(
+        snapshot, settled(acknowledge=offered(snapshot), tenants=tenants, max_weakened=free)
+    )
 
     assert (places(planned), planned.held) == ({A: "store"}, ())
     assert planned.register.hosts[A].namespace == "store"

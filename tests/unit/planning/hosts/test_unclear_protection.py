@@ -108,7 +108,6 @@ def test_a_live_host_gets_a_bare_login_or_block(written):
         {"enabled": "false"},
         {"subdomain": "other"},
         {"sso": "true", f"{PREFIX}sso": "true"},
-        {f"{PREFIX}login": "false"},
     ],
     ids=str,
 )

@@ -52,19 +52,6 @@ def test_the_larger_limit_of_removals_counts(settings: Settings, count: int, all
     assert Limits(settings).compute_max_removals(count) == allowed
 
 
-@pytest.mark.parametrize(
-    ("settings", "allowed"),
-    [
-        (MANY, 0),
-        (ONE, 20),
-        (Settings(max_weakened=3), 3),
-        (Settings(tenants=Tenants.ONE, max_weakened=0), 0),
-    ],
-)
-def test_without_a_setting_no_host_may_lose_protection(settings: Settings, allowed: int) -> None:
-    assert Limits(settings).compute_max_weakened(100) == allowed
-
-
 @pytest.mark.parametrize(("count", "allowed"), [(0, 10), (33, 10), (40, 12), (10_000, 3000)])
 def test_how_many_hosts_one_run_may_lead_elsewhere(count: int, allowed: int) -> None:
     assert Limits(MANY).compute_max_retargeted(count) == allowed

@@ -8,16 +8,18 @@ from dev.gateway_api.objects import gateway, route
 from pic.model.notices import Reason
 from pic.planning.sources.annotations import KEPT, PREFIX
 from pic.run import plan_steps
+from pic.settings.parse import ForeignProtection
 from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
 from tests.support import api
 from tests.support.memories import entry
 from tests.support.publishing import publishing
 from tests.support.routes import World, with_metadata
-from tests.support.tenants import cluster, ingress, live, places, plan
+from tests.support.tenants import cluster, ingress, live, places, plan, settled
 
 OLD, NEW = "old.example.com", "new.example.com"
 SSO, OFF = {f"{PREFIX}sso": "true"}, {f"{PREFIX}enabled": "false"}
+LENIENT = settled(foreign_protection=ForeignProtection.WARN)
 
 
 def assert_holds(source):
@@ -38,7 +40,7 @@ def test_a_slip_of_enabled_leaves_the_hosts_as_they_are(key, value):
 
 
 def test_a_slip_of_enabled_that_says_true_asks_for_what_happens_anyway():
-    assert places(plan(cluster([ingress(NEW, enable="true")]))) == {NEW: "prod"}
+    assert places(plan(cluster([ingress(NEW, enable="true")]), LENIENT)) == {NEW: "prod"}
 
 
 @pytest.mark.parametrize("name", ["sso-rol", "blok-acess", "whitelist-mail", "pasword-secret-rf"])
@@ -54,10 +56,10 @@ def test_two_slips_in_a_protection_leave_the_hosts_as_they_are(name):
         ("host-hedr", "a.example", "true"),
     ],
 )
-def test_an_unknown_name_that_leaves_no_protection_out_holds_nothing(name, value, sso):
+def test_with_warn_an_unknown_name_that_leaves_no_protection_out_holds_nothing(name, value, sso):
     source = replace(ingress(NEW), annotations={f"{PREFIX}{name}": value, f"{PREFIX}sso": sso})
 
-    assert places(plan(cluster([source]))) == {NEW: "prod"}
+    assert places(plan(cluster([source]), LENIENT)) == {NEW: "prod"}
 
 
 def parsed(part, fields):

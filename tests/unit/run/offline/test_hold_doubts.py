@@ -56,7 +56,7 @@ def test_json_still_has_the_hold_that_the_comment_doubts(repo):
         ({}, {"sso": "false"}, True),
         ({"autoApprove": "explicit"}, {}, True),
         ({"autoApprove": "explicit"}, {"sso": "false"}, False),
-        ({"tenants": "one"}, {}, False),
+        ({"tenants": "one"}, {}, True),
     ],
 )
 def test_with_settings_the_review_says_what_the_guard_does(repo, settings, after, is_held):
@@ -84,7 +84,6 @@ def test_the_edit_may_be_deployed_before_the_stricter_settings(repo):
     ("settings", "after"),
     [
         ({"maxRemovals": 0}, {"sso": "true", "host": "other.example.com"}),
-        ({"maxRemovals": 0, "tenants": "one"}, {}),
         ({"maxRetargeted": 0}, {"sso": "true", "port": 81}),
     ],
 )

@@ -50,15 +50,8 @@ def test_an_untouched_host_on_both_sides_is_no_news(merged):
     merged.write("deploy/shop.yaml", ingress("shop"))
 
     assert merged.changes() == {"created": ["shop"]}
-    assert "refused" not in merged.diff("--output=markdown").out
-    assert "wiki" not in merged.diff().out
-
-
-def test_a_changed_host_on_both_sides_counts_as_live(merged):
-    merged.write("deploy/wiki.yaml", wiki(port=8080))
-
-    assert merged.changes() == {}
-    assert says(merged.diff().out, AUTH_URL, "blocks wiki.example.com")
+    assert merged.diff().code == 0
+    assert "new warning" not in merged.diff("--output=markdown").out
 
 
 @pytest.mark.parametrize("body", [ingress("wiki"), wiki(sso="false")])

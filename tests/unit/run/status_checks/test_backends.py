@@ -23,7 +23,7 @@ def broken(stack, host="a"):
 @TARGETS
 @pytest.mark.parametrize("way", WAYS)
 def test_a_missing_port_or_service_is_an_error(stack, target, way):
-    stack.do(*target, Apply("red/a", **WAYS[way]), Up())
+    stack.do(*target, Apply("red/a", **WAYS[way]), Up(), Up(acknowledge="a"))
     assert broken(stack) == (0, [])
 
     stack.site.put("Service", "red", "web", {"spec": {"ports": [{"port": 9}]}})
@@ -36,7 +36,7 @@ def test_a_missing_port_or_service_is_an_error(stack, target, way):
 @TARGETS
 @pytest.mark.parametrize("way", ["controller", "gateway"])
 def test_a_missing_service_of_a_proxy_is_an_error(stack, target, way):
-    stack.do(*target, Apply("red/a", **WAYS[way]), Up())
+    stack.do(*target, Apply("red/a", **WAYS[way]), Up(), Up(acknowledge="a"))
     for kind, namespace, name in list(stack.site.cluster.objects):
         if kind == "Service" and name != "web":
             stack.site.cluster.delete(kind, namespace, name)

@@ -145,7 +145,7 @@ def test_a_host_that_is_withheld_is_in_error(stack):
 
 
 def test_a_host_that_is_blocked_for_an_address_list_is_in_error(stack):
-    stack.do(Apply("red/a", through=True), Up(), Filter("red/a", "list"), Up())
+    stack.do(Apply("red/a", through=True), Up(), Up(acknowledge="a"), Filter("red/a", "list"), Up())
 
     code, row = stack.row()
 

@@ -249,8 +249,8 @@ def test_each_setting_that_changes_requests_is_said_to_stay_or_to_go(publisher):
 
     [planned], published = context.plan.resources, context.snapshot.published
     keeps, loses = map(str, forwarding.list_kept_and_lost_settings(published, made.id, planned))
-    staying = ("tls.example", "X-Team", "web.prod")
-    going = ("192.0.2.8", "192.0.2.9")
+    staying = ("tls.example", "X-Team", "web.prod", "192.0.2.9")
+    going = ("192.0.2.8",)
     assert [it for it in (*staying, *going, "top secret") if it in keeps] == [*staying]
     assert [it for it in (*staying, *going, "top secret") if it in loses] == [*going]
     message = said(context, Reason.RESOURCE_TAKEN_OVER)
@@ -265,7 +265,7 @@ def test_each_setting_that_changes_requests_is_said_to_stay_or_to_go(publisher):
         headers,
         "new.example",
     ]
-    assert [(it.fields["ip"], it.fields["hcEnabled"]) for it in live.targets] == [
+    assert [(it.fields["ip"], it.fields["hcEnabled"]) for it in live.targets if it.is_enabled] == [
         (same["ip"], True)
     ]
 

@@ -45,20 +45,20 @@ def losses(stack):
     "command", ["diff", "diff --verbose", "diff -o markdown", "up --yes", "up --yes --log-only"]
 )
 def test_each_report_names_each_loss_once(stack, command):
-    made = by_hand(stack, {"ip": "192.0.2.8", **CHECK}, {"ip": "192.0.2.9", "enabled": False})
+    made = by_hand(stack, {"ip": "192.0.2.8", **CHECK})
     made.send("PUT", "/rule", **RULE)
     ask(stack, rules="- deny path /admin")
 
     result = stack.pic(*command.split())
 
     text = result.out + result.err
-    lost = ("the health check of", "the disabled target", "the disabled rule")
-    assert [text.count(it) for it in lost] == [1, 1, 1]
-    assert says(text, "192.0.2.8:80", "192.0.2.9:80", "/old")
+    lost = ("the health check of", "the disabled rule")
+    assert [text.count(it) for it in lost] == [1, 1]
+    assert says(text, "192.0.2.8:80", "/old")
 
 
 def test_a_held_take_over_names_its_losses_before_the_approval(stack):
-    by_hand(stack, {"ip": "192.0.2.9", "enabled": False}).send("POST", "", sso=False)
+    by_hand(stack, {"ip": "192.0.2.9", **CHECK}).send("POST", "", sso=False)
     ask(stack, sso="false")
 
     assert says(stack.held()["weakened"]["reason"], "192.0.2.9:80")

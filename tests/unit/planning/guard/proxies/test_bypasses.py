@@ -41,6 +41,7 @@ def test_a_host_stays_behind_the_login_of_its_proxy(stack, settings, theirs):
 
 @pytest.mark.parametrize("cause", ["earlier release", "login since the last run"])
 def test_a_login_counts_although_the_register_has_not_noted_it(stack, cause):
+    stack.settings["foreignProtection"] = "warn"
     stack.exposed(theirs=DOOR if cause == "earlier release" else {})
     stack.up()
     if cause == "earlier release":
@@ -56,7 +57,7 @@ def test_a_login_counts_although_the_register_has_not_noted_it(stack, cause):
     digest = stack.held()["weakened"]["digest"]
 
     assert (stack.up(), stack.up(), stack.route()) == (8, 8, ("open", ADDRESS))
-    assert (stack.up(acknowledge=digest), stack.up(), stack.route()) == (6, 6, ("open", DIRECT))
+    assert (stack.up(acknowledge=digest), stack.up(), stack.route()) == (0, 0, ("open", DIRECT))
 
 
 def test_a_host_does_not_return_around_the_login(stack):

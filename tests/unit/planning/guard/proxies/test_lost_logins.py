@@ -33,6 +33,7 @@ def with_path(path):
 def stack():
     """A host behind a password, and a second host, so that the first can go."""
     with stack_with_traefik() as stack:
+        stack.settings["foreignProtection"] = "warn"
         trusted = [f"red-{it}@kubernetescrd" for it in ("check", "bouncer")]
         stack.settings["controllers"] = [{**TRAEFIK, "trusted": trusted}]
         stack.middleware("door", **PASSWORD)

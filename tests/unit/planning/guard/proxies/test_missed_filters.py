@@ -35,6 +35,7 @@ def behind(*names):
 def stack():
     """A strict stack that trusts all filters but `oidc`, with a second host so that one can go."""
     with stack_with_traefik() as stack:
+        stack.settings["foreignProtection"] = "warn"
         trusted = [full(it) for it in ("check", "bouncer", "crowdsec", "chain", FILE)]
         stack.settings |= {"controllers": [{**TRAEFIK, "trusted": trusted}]}
         stack.settings["foreignProtection"] = "hold"
@@ -185,6 +186,7 @@ def test_a_harmless_middleware_that_comes_after_its_route_is_not_missed(stack):
 def test_a_policy_that_keeps_its_external_check_can_lose_its_login():
     check = {"extAuth": {"http": {"backendRefs": [{"name": "auth", "port": 80}]}}}
     with stack_with_gateway() as stack:
+        stack.settings["foreignProtection"] = "warn"
         stack.route()
         stack.policy(basicAuth={"users": {"name": "users"}}, **check)
         stack.up()

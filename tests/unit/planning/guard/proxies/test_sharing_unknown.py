@@ -15,6 +15,7 @@ DIGESTS = {"[0-9a-f]{16}": "DIGEST"}
 @pytest.fixture
 def stack():
     with stack_with_traefik() as stack:
+        stack.settings["foreignProtection"] = "warn"
         stack.middleware("bouncer", plugin={"crowdsec": {"key": "hunter2"}})
         yield stack
 
@@ -115,15 +116,6 @@ def test_a_login_stays_while_it_is_all_that_hides_a_plugin(stack):
 
     assert (stack.up(), stack.route()) == (8, ("login", ADDRESS))
     assert (stack.up(acknowledge=digest), stack.route()) == (0, OPEN)
-
-
-def test_such_a_host_is_not_said_to_have_opened(stack):
-    stack.settings["tenants"] = "one"
-    stack.exposed(theirs=PLUGIN, sso="true")
-    stack.up()
-    stack.exposed(theirs=PLUGIN)
-
-    assert ([*stack.held()], "OpenedUnapproved" in stack.notices()) == (["shared"], False)
 
 
 def test_a_plain_key_that_pic_lacks_holds_only_a_strict_stack(stack):

@@ -13,6 +13,7 @@ each_cause = pytest.mark.parametrize("name", [CHECK, CLASS], ids=["check", "prox
 @pytest.fixture
 def stack():
     with stack_with_traefik() as stack:
+        stack.settings["foreignProtection"] = "warn"
         stack.middleware("portal", forwardAuth={"address": "http://portal"})
         yield stack
 

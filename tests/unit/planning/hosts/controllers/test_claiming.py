@@ -124,7 +124,7 @@ def test_the_login_of_the_controller_still_applies_and_that_of_another_one_does_
     stack.settings["controllers"] = [{**TRAEFIK, "class": "edge-1"}]
     theirs = {f"{NGINX}auth-url": "https://auth.example.com"}
     stack.exposed(theirs=theirs, spec={"ingressClassName": "edge-1"})
-    assert [*stack.notices()] == ["UnknownFilter"]
+    assert [*stack.notices(foreignProtection="warn")] == ["UnknownFilter"]
 
 
 @pytest.mark.parametrize(

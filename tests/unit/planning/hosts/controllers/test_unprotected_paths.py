@@ -46,10 +46,9 @@ def at(path, **annotations):
     return body
 
 
-@pytest.mark.parametrize("setting", [None, ForeignProtection.HOLD])
-def test_an_ingress_does_not_join_a_host_in_pangolin_itself(tmp_path, setting):
+def test_an_ingress_does_not_join_a_host_in_pangolin_itself(tmp_path):
     admin = at("/admin", **{"nginx.ingress.kubernetes.io/auth-url": "https://sso.example.com"})
-    hold = {"foreign_protection": setting}
+    hold = {"foreign_protection": ForeignProtection.HOLD}
     with publishing.publishing(tmp_path) as stack:
 
         def deployed(*ingresses, **settings):

@@ -16,12 +16,13 @@ from tests.support.pass_through import passing
 from tests.support.routes import (
     EXPOSED,
     THROUGH,
+    TRUSTED,
     World,
     annotated,
     with_metadata,
 )
 
-FOUND = [{"gateway": "edge/public", "target": "gateway"}]
+FOUND = [{"gateway": "edge/public", "target": "gateway", **TRUSTED}]
 LABEL = {"gateway.networking.k8s.io/gateway-name": "public"}
 SECURE = listener("https", port=443, protocol="HTTPS")
 

@@ -9,6 +9,7 @@ from tests.histories.asks import Tenants
 from tests.histories.manifests import Manifests
 from tests.histories.pangolin_resources import PangolinResources
 from tests.support.controllers import stack_with_traefik
+from tests.support.rebuilding import TRUSTED
 from tests.support.wording import says
 
 DOOR = {"password-secret-ref": "door"}
@@ -21,7 +22,7 @@ only_api = pytest.mark.parametrize("stack", ["pangolin-api"], indirect=True)
 def stack(request):
     """The namespace red has the hosts a and c behind the Gateway gates/public."""
     with stack_with_traefik() as made:
-        entry = {"gateway": "gates/public", "target": "gateway", "service": "web:80"}
+        entry = {"gateway": "gates/public", "target": "gateway", "service": "web:80"} | TRUSTED
         made.settings |= {"controllers": None, "hostPolicy": None, "targets": [request.param]}
         made.settings |= {"sources": ["ingress", "httproute"], "gateways": [entry]}
         if request.param == "pangolin":

@@ -126,6 +126,7 @@ def test_a_list_can_be_approved_if_rules_deny_all_its_paths(stack, denied, held)
 
 
 def test_a_list_for_another_proxy_still_shows_that_a_host_is_meant_to_be_local(stack):
+    stack.settings["foreignProtection"] = "warn"
     stack.exposed(theirs={ALLOW_LIST: "10.0.0.0/8"})
 
     assert says(stack.held()["shared"]["reason"], ALLOW_LIST)

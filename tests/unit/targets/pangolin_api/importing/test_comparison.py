@@ -16,7 +16,6 @@ API = {"port": 81, "path": "/api", "pathMatchType": "prefix"}
     ("targets", "parts", "fact"),
     [
         ([WEB, WEB | API], {}, "/apix"),
-        ([WEB, WEB | {"port": 81, "enabled": False}], {}, "disabled target"),
         ([WEB | HTTP_CHECK | {"ip": "web.red.svc", "hcHostname": "web.red.svc"}], {}, "timeout"),
         ([WEB | HTTP_CHECK | {"hcMethod": "HEAD"} | ROOT], {}, "method"),
         ([WEB, WEB | {"siteId": OFFICE}], {}, "health check"),
@@ -24,7 +23,6 @@ API = {"port": 81, "path": "/api", "pathMatchType": "prefix"}
     ],
     ids=[
         "prefix",
-        "disabled target",
         "check",
         "request",
         "two sites",
