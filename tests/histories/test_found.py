@@ -31,6 +31,7 @@ from tests.histories.steps import (
     Rebuild,
     Rename,
     RenameHost,
+    RenameRole,
     RenameSource,
     ReplaceSite,
     Set,
@@ -48,6 +49,15 @@ pytestmark = pytest.mark.slow
 BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
 SSO = {"sso": "true"}
 FOUND = {
+    "a renamed role stays known while its return is held": [
+        Apply("red/a", {"sso-roles": "Devs, Ops"}),
+        Up(),
+        RenameRole(),
+        Up(),
+        Edit("a", "roles", ()),
+        Up(),
+        Up(acknowledge="a"),
+    ],
     "a review foresees the finding of a host that leaves the login of its proxy": [
         Set({"maxWeakened": 2, "hostPolicy": dict.fromkeys(("red", "blue"), ("*.example.com",))}),
         Apply("red/a", through=True),

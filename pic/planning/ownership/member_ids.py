@@ -76,7 +76,8 @@ class MemberIndex:
                     # The next run needs these ids to tell whether the roles were renamed.
                     ids |= {name: stored[name] for name in old.unproven_roles if name in ids}
                 entry = entry.with_members(part, ids)
-        return replace(entry, former_names=select_deployed(entry.former_names, entry.access))
+        former_names = select_deployed(entry.former_names, entry.access, entry.cut_lists)
+        return replace(entry, former_names=former_names)
 
     def _follow_list(self, entry: HostEntry, part: Part) -> HostEntry:
         """Return an entry whose roles or users have their present names, noting the old names."""
