@@ -120,7 +120,10 @@ def open_stack(tools: Toolchain) -> Iterator[Stack]:
             workspace(tools, plane.kubeconfig, PANGOLIN_API_KEY=server.key)
         )
         pangolin.create_services(plane)
-        project.pic("init", "--stack", commands.STACK, "--register-namespace", "kube-system")
+        project.pic(
+            *("init", "--stack", commands.STACK, "--register-namespace", "kube-system"),
+            *("--config", "targets=pangolin"),
+        )
         StackFile(project.path, commands.STACK).write_settings(
             {
                 "targets": ["pangolin-api"],

@@ -187,7 +187,10 @@ def open_site(tools: Toolchain) -> Iterator[Site]:
         workspace(tools, plane.kubeconfig, PANGOLIN_API_KEY=pangolin.key) as project,
     ):
         create_services(plane)
-        project.pic("init", "--stack", commands.STACK, "--register-namespace", "kube-system")
+        project.pic(
+            *("init", "--stack", commands.STACK, "--register-namespace", "kube-system"),
+            *("--config", "targets=pangolin"),
+        )
         StackFile(project.path, commands.STACK).write_settings(
             {
                 "targets": ["pangolin-api"],

@@ -16,6 +16,7 @@ kind: PangolinTunnel
 metadata: {name: home}
 spec: {organizationRef: {name: acme}, siteName: home}
 """
+FOR_OPERATOR = ("--config", "targets=pangolin", "--register-namespace", "kube-system")
 NEXT = ("pic diff --stack prod", "pic up --stack prod")
 
 Capture = pytest.CaptureFixture[str]
@@ -41,6 +42,7 @@ def test_init_binds_a_stack_to_the_cluster_and_can_be_repeated(
     control_plane: ControlPlane, cluster_id: str, namespace: str, tmp_path: Path, capsys: Capture
 ) -> None:
     words = ["init", "--stack", "prod", "--tunnel-namespace", namespace]
+    words += ["--register-namespace", namespace]
     assert main.main(words) == 0
     first = capsys.readouterr().out
     written = read_stack_file(tmp_path)
@@ -52,13 +54,14 @@ def test_init_binds_a_stack_to_the_cluster_and_can_be_repeated(
     assert isinstance(written, dict)
     stack_id = written["config"]["pic:stackId"]
     always = ("stacks/Pulumi.prod.yaml", "pic:tunnelNamespace", namespace, cluster_id)
-    once = ("pic:stackId", str(stack_id), "pic:registerNamespace")
+    once = ("pic:stackId", str(stack_id))
     second = capsys.readouterr().out
     assert mentions(first, *always, *once, "not ready", "PangolinTunnel")
     assert mentions(second, *always, *NEXT)
     assert [it for it in once if it in second] == []
     assert read_stack_file(tmp_path) == {
         "config": {
+            "pic:targets": ["pangolin"],
             "pic:tunnelNamespace": namespace,
             "pic:clusterId": cluster_id,
             "pic:stackId": stack_id,
@@ -76,7 +79,7 @@ def test_init_finds_the_only_namespace_with_the_tunnels_of_one_team(
     control_plane.kubectl("wait", "--for=delete", "pangolintunnels", "--all", "-A")
     control_plane.kubectl("create", "-n", namespace, "-f", "-", input=TUNNEL)
 
-    main.main(["init", "--stack", "prod", "--tenants", "one"])
+    main.main(["init", "--stack", "prod", "--tenants", "one", *FOR_OPERATOR])
 
     config = read_stack_file(tmp_path)
     control_plane.kubectl("delete", "-n", namespace, "pangolintunnel/home")
@@ -91,7 +94,7 @@ def test_a_stack_of_another_cluster_is_refused(
     monkeypatch: pytest.MonkeyPatch,
     capsys: Capture,
 ) -> None:
-    main.main(["init", "--stack", "prod"])
+    main.main(["init", "--stack", "prod", *FOR_OPERATOR])
     before = read_stack_file(tmp_path)
     capsys.readouterr()
     monkeypatch.setenv("KUBECONFIG", str(older_control_plane.kubeconfig))

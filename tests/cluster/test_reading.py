@@ -204,7 +204,7 @@ def test_init_names_the_missing_crds(
     monkeypatch.setenv("KUBECONFIG", str(bare_control_plane.kubeconfig))
 
     words = ["init", "--stack", "prod", "--tunnel-namespace", "tunnels"]
-    assert main.main(words) == 5
+    assert main.main([*words, "--register-namespace", "tunnels"]) == 5
     plurals = ("pangolinresources", "pangolintunnels", "pangolinorganizations")
     assert mentions(
         capsys.readouterr().out,

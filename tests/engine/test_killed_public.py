@@ -123,8 +123,8 @@ def test_one_run_heals_what_a_killed_run_leaves_and_no_host_is_open_or_lost(
     public: PublicStage,
 ) -> None:
     stage, rng = public.stage, random.Random(SEED + 15)  # noqa: S311 - nothing secret
-    # With one tenant, hosts and logins may go within the limit of all turns together.
-    stage.settings(tenants="one", maxRemovals=10_000)
+    # Hosts and logins may go within the limit of all turns together.
+    stage.settings(tenants="one", maxRemovals=10_000, maxWeakened=10_000)
     world, hit = World(public, rng), 0
     public.pangolin.watch = world.witness
 

@@ -43,7 +43,7 @@ UNATTENDED = {
     "PANGOLIN_URL=https://api.example.com": "PANGOLIN_URL=$PANGOLIN_URL",
     "read -rs PANGOLIN_API_KEY": 'read -rs PANGOLIN_API_KEY <<< "$PANGOLIN_API_KEY"',
 }
-# `pic init` has other defaults in a script than for a reader, who presses Enter at each question.
+# `pic init` asks only at a terminal, where a reader presses Enter at each question.
 AT_TERMINAL = r"""at_terminal() {
   printf '\n%.0s' {1..20} |
     python3 -c 'import pty, sys; sys.exit(bool(pty.spawn(sys.argv[1:])))' "$@"
