@@ -465,6 +465,8 @@ class SharedHostGuard:
             elif resource.kept and (entry := self._find_current_entry(resource)):
                 tokens = tuple(sorted(approved))
                 builder.resources[host] = replace(resource, shared=tokens, proxy=entry.proxy)
+                if withheld := builder.withheld.get(host):
+                    builder.withheld[host] = replace(withheld, resource=builder.resources[host])
         # A withheld host that is not published gets a register entry too. That entry must keep the
         # host's approvals and the last known state of its proxy.
         for host in builder.withheld.keys() - builder.resources.keys():

@@ -103,3 +103,14 @@ def test_filters_are_remembered_only_for_their_own_proxy(address, expected):
     without_filters = SimpleNamespace(proxy=SimpleNamespace(address=address), filters=())
 
     assert make_filter_entry(without_filters, before) == expected
+
+
+def test_a_blocked_host_remembers_the_login_of_a_proxy_that_the_settings_have_lost(stack):
+    stack.exposed(theirs=DOOR)
+    stack.up()
+    stack.settings["controllers"] = None
+    stack.ingress("red/web", spec=OWN, block_access="flase")
+    stack.up()
+    stack.ingress("red/web", spec=OWN)
+
+    assert (stack.up(), stack.route()) == (8, ("open", ADDRESS))
