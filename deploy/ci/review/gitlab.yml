@@ -20,7 +20,7 @@ pic-diff-__NAME__:
     - rm -f comment.md
     - pic diff --offline --stack=__NAME__ --base "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}"
       --manifests . --namespace default --output markdown --out comment.md
-  after_script: [cat comment.md] # A failed review has a report too.
+    - cat comment.md
   artifacts: {when: always, expose_as: pic review, paths: [comment.md]}
 
 # Optional: a schedule called "pic comment" posts the reports, with the protected variable PIC_COMMENT_TOKEN.

@@ -17,7 +17,7 @@ def download(forge):
     template = (ROOT / f"deploy/ci/review/{forge}.yml").read_text()
     workflow = yaml.safe_load(flux.with_flate(template, forge, "home"))
     if forge == "gitlab":
-        return "\n".join(workflow["pic-diff-__NAME__"]["script"][:-1])
+        return "\n".join(workflow["pic-diff-__NAME__"]["script"][:-2])
     return workflow["jobs"]["review"]["steps"][2]["run"]
 
 
