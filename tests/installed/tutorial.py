@@ -153,8 +153,9 @@ STEPS = [
     *_ways_to_run(),
     # The simulated Pangolin serves no visitors, so the pages tell its users to skip curl.
     *(step for step in WITH_PROJECT if not step.text.startswith("curl ")),
-    # The operator's example starts in a cluster without Ingresses, and in the checkout.
+    # The operator's example starts in a fresh cluster, and in the checkout.
     Command("kubectl -n demo delete ingress --all"),
+    Command("kubectl delete namespace pic"),
     CHECKOUT,
     *WITH_OPERATOR,
     # A colleague who has only the Pulumi CLI can clone a project of `pic init`, and deploy it.
