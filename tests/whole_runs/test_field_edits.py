@@ -5,7 +5,14 @@ import json
 from pic.model.resource_types import PUBLIC_TYPE
 from pic.targets.pangolin_api.provider.resource import SCHEMA
 from tests.histories import objects
-from tests.support.field_edits import DOOR, EDITS, PORT_POLICY, list_right_outcomes, make_edits
+from tests.support.field_edits import (
+    DOOR,
+    EDITS,
+    PORT_POLICY,
+    add_backend,
+    list_right_outcomes,
+    make_edits,
+)
 from tests.support.narrowing import HOST, UNRELATED_MISTAKE, new_host
 from tests.support.rebuilding import new_lab
 
@@ -84,8 +91,8 @@ def test_a_kept_host_keeps_its_visitors_and_its_edited_backends():
         host.deploy(sso_roles="Ops")
         host.deploy(sso_roles="Ops", **UNRELATED_MISTAKE)
         store, number = host.server.store, host.lab.ids[HOST]
-        for word in ("whole-priority", "backend-parked"):
-            EDITS[word].edit(store, store.resources[number])
+        for edit in (EDITS["whole-priority"].edit, add_backend(enabled=False)):
+            edit(store, store.resources[number])
         host.site.pause(hours=25)
 
         plan = json.loads(host.ask("diff", "--output", "json").out)

@@ -123,7 +123,7 @@ def test_only_the_removals_that_wait_for_the_window_pass_in_time():
     assert stack.up(*in_the_end).keys() == {HOSTS[0]}
 
 
-@pytest.mark.parametrize("case", ["one team", "retargeted"])
+@pytest.mark.parametrize("case", ["removed", "retargeted"])
 def test_new_hosts_release_nothing(case):
     fields, changed, _ = CASES[case]
     stack, held = with_five_held(fields, changed)
