@@ -27,7 +27,7 @@ class Capabilities:
     Attributes:
         hosts: It exposes hosts to the internet.
         objects: Each host is a PangolinResource in the cluster, which an operator deploys.
-        direct: pic reads each host from the server itself, and writes it there.
+        direct: It uses the Integration API: pic reads each host from Pangolin, and writes it there.
         partial_writes: A change that has failed may be made in part.
         base_domains: A base domain can be a host itself.
         named_sites: A tunnel is a site on the server, and no object in the cluster. So it may have

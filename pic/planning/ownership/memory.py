@@ -87,8 +87,6 @@ class Memory:
             that stack has no register.
         now: The time of the API server; empty if it is unknown.
         other_stacks: The other stacks, except that in `pic:adoptFrom`; None if there are none.
-        keeps_hashes: Whether entries have a `HostEntry.spec_hash`, as they do with the Integration
-            API.
         writes: Which writes to Pangolin have begun, and are not known to be complete.
         carried: The state's copies of the buckets that the register lacks, or has in an older form.
         follow_ups: The changes that would be held after each move that a user could approve, by the
@@ -105,7 +103,6 @@ class Memory:
     earlier_keys: frozenset[Key] | None = None
     now: str = ""
     other_stacks: OtherStacks | None = None
-    keeps_hashes: bool = False
     writes: Writes = NO_WRITES
     carried: Register = NO_REGISTER
     follow_ups: Mapping[str, FollowUp] = field(default_factory=dict)

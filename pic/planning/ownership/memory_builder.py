@@ -70,7 +70,11 @@ def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings
     # in both. Then the live hosts correct the entries that wrongly say "private", or that have a
     # login which someone has switched off.
     with_state = _with_state(
-        members.follow_renames(register), members.follow_renames(carried), snapshot, ownership
+        members.follow_renames(register),
+        members.follow_renames(carried),
+        snapshot,
+        ownership,
+        settings,
     )
     complete = _with_public_hosts_corrected(with_state, snapshot, ownership)
     complete = _drop_undone_logins(complete, snapshot, ownership)
@@ -97,8 +101,6 @@ def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings
         earlier_keys=frozenset(entry.key for entry in adopted.hosts.values()) if adopted else None,
         now=format_time(parse_time(snapshot.now)) if snapshot.now else "",
         other_stacks=find_other_stacks(snapshot, (ownership.stack, ownership.earlier), settings),
-        # Pangolin's list of resources lacks details, so entries keep a hash of what was deployed.
-        keeps_hashes=snapshot.schema.partial_list,
         # These are the state's copies of the buckets that the register lacks or has in older form.
         carried=carried,
         writes=snapshot.writes.get(ownership.stack, NO_WRITES).with_failed(
@@ -185,7 +187,11 @@ def _find_records_stored_here(snapshot: Snapshot, stack_id: str) -> set[str]:
 
 
 def _with_state(
-    register: Register, carried: Register, snapshot: Snapshot, ownership: Ownership
+    register: Register,
+    carried: Register,
+    snapshot: Snapshot,
+    ownership: Ownership,
+    settings: Settings,
 ) -> Register:
     """Return a register with the hosts, records and protections that Pulumi's state adds.
 
@@ -200,8 +206,8 @@ def _with_state(
     # The state may have a host or record without an entry, as after a refresh. Nothing then says in
     # which cluster its source was, so it gets the flag `AWAITED`. That is not done for a stack that
     # has never had a register, or cannot read it, since such a stack has only the state to go by.
-    # With the Integration API (`partial_list`), every stack has had a register.
-    had_register = bool(state.serials) or snapshot.schema.partial_list
+    # With the Integration API, every stack has had a register.
+    had_register = bool(state.serials) or settings.capabilities.direct
     is_lost = register.status is RegisterStatus.ABSENT and had_register
     has_register = register.status is RegisterStatus.READ or is_lost
     outdated = {

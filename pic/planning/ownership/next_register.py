@@ -317,7 +317,7 @@ class RegisterBuilder:
         sso, block = self._choose_login_and_block(resource, old, lives)
         source = _format_first_source(resource)
         # A kept resource in Pangolin may name no source. The old entry then supplies it.
-        if not source and old and self.memory.keeps_hashes:
+        if not source and old and self.settings.capabilities.direct:
             source = old.source
         gateways = tuple(sorted(self.gateways.get((resource.namespace, host), ())))
         moved_from = self.moved_from.get(host, "")
@@ -327,9 +327,8 @@ class RegisterBuilder:
         if registered and not registered.gone and (resource.kept or host in self.held):
             former_names = registered.former_names
         set_by_others = resource.unmanaged
-        # `keeps_hashes` is true only with the Integration API. There, a disabled host is noted
-        # among the protection that others have set.
-        if spec.enabled is False and self.memory.keeps_hashes:
+        # In Pangolin itself, only others disable a host, so that counts among their protection.
+        if spec.enabled is False and self.settings.capabilities.direct:
             set_by_others = replace(set_by_others, enabled=False)
         # Dropping `require-login` needs an approval. So an invalid or misspelt annotation must not
         # begin the requirement, or removing that mistake would be held.
@@ -407,10 +406,10 @@ class RegisterBuilder:
         """
         sso = bool(resource.spec.http.sso)
         block = bool(resource.spec.http.block_access)
-        # A kept object of an operator keeps its live login and block. With the Integration API
-        # (`keeps_hashes`), a hold may cover only the backends, so the plan decides. The plan
+        # A kept object of an operator keeps its live login and block. With the Integration API,
+        # a hold may cover only the backends, so the plan decides. The plan
         # also decides for a withheld host, since pic has set its live block only for the hold.
-        if resource.kept and not (self.memory.keeps_hashes or (old and old.withheld)):
+        if resource.kept and not (self.settings.capabilities.direct or (old and old.withheld)):
             for live in lives:
                 sso |= bool(live.spec.http.sso)
                 block |= bool(live.spec.http.block_access)
@@ -497,7 +496,7 @@ class RegisterBuilder:
 
         If the host must be read in every run, the result is `UNSETTLED`, which matches no resource.
         """
-        if not self.memory.keeps_hashes:
+        if not self.settings.capabilities.direct:
             return ""
         if old and serialise.is_of_old_release(old.spec_hash) and resource.host in self.held:
             # Release 0.1.0 left Pangolin's default login on at new hosts. Its format of the hash
