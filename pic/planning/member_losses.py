@@ -19,8 +19,8 @@ from pic.model.plan import LiveResource, Plan, Resource
 from pic.model.published import Members
 from pic.model.register import hash_source
 from pic.planning.desired import Desired
-from pic.planning.guard import access_annotations, invitations, rollbacks
-from pic.planning.guard.protectors import Protectors
+from pic.planning.guard.auto_approval import access_annotations, invitations, rollbacks
+from pic.planning.guard.rules.protectors import Protectors
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access, written_members
 from pic.planning.ownership.next_register import make_entry_from_live

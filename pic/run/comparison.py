@@ -8,7 +8,7 @@ from pic.model.notices import Notice
 from pic.model.plan import OutsideExposure, Plan
 from pic.planning.decision_log import DecisionLog, FullDecisionLog
 from pic.planning.guard import refusals as guard
-from pic.planning.guard.withdrawal import is_withdrawn_by_one_source
+from pic.planning.guard.findings.withdrawal import is_withdrawn_by_one_source
 from pic.planning.sources import unknown_class
 from pic.planning.sources.files import make_unreviewed_warning
 from pic.report.layout.blocks import Block

@@ -4,8 +4,8 @@ from itertools import count
 
 import pytest
 
-from pic.planning.guard.approvals import Approvals
-from pic.planning.guard.digests import Digests
+from pic.planning.guard.approval.approvals import Approvals
+from pic.planning.guard.approval.digests import Digests
 from tests.histories import replaying
 from tests.histories.steps import (
     Apply,

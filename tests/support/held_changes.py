@@ -28,7 +28,7 @@ from pic.model.published import (
 )
 from pic.model.resource_id import ResourceId
 from pic.model.snapshot import Snapshot, Unreadable
-from pic.planning.guard.verdicts import Verdicts
+from pic.planning.guard.findings.verdicts import Verdicts
 from pic.run import plan_steps
 from pic.run.stack_config import StackConfig
 from pic.snapshot import assemble

@@ -39,9 +39,9 @@ from pic.planning.host_views import (
     HostView,
     build_host_views,
 )
+from pic.planning.hosts.backends.routes import Routes
 from pic.planning.hosts.claims import Claim, ClaimedHost, DomainBasis
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
-from pic.planning.hosts.routes import Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.keys import REQUIRE_LOGIN, SECRET_REFS

@@ -24,12 +24,12 @@ from pic.model.notices import Verdict
 from pic.model.stored_marks import round_ratio, sort_marks
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
-from pic.planning.guard.hashed_values import list_proxy_tokens
-from pic.planning.guard.holds import PlanBuilder
-from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
-from pic.planning.guard.objections import (
+from pic.planning.guard.approval.hashed_values import list_proxy_tokens
+from pic.planning.guard.auto_approval.objections import (
     PlainObjection,
 )
+from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
+from pic.planning.guard.rules.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
 from pic.planning.hosts import logins
 from pic.planning.ownership.memory import Memory

@@ -25,8 +25,8 @@ from pic.model.register import Barrier
 from pic.model.servers import Server
 from pic.model.spec import Spec
 from pic.planning.desired import Cause
-from pic.planning.guard.objections import Objection
-from pic.planning.guard.removals import Excess
+from pic.planning.guard.auto_approval.objections import Objection
+from pic.planning.guard.findings.removals import Excess
 from pic.planning.guard.subjects import HostSubject, RecordSubject, Subject
 
 if TYPE_CHECKING:

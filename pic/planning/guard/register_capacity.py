@@ -18,9 +18,9 @@ from pic.model.notices import Problem, Reason
 from pic.model.plan import Record, Resource, make_record_id
 from pic.model.register import AnyEntry, Bucket, HostEntry, RecordEntry, choose_bucket
 from pic.planning.desired import Desired, RefusedClaim
-from pic.planning.guard import invitations
-from pic.planning.guard.explicit_edits import ExplicitEdits
-from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.auto_approval import invitations
+from pic.planning.guard.auto_approval.explicit_edits import ExplicitEdits
+from pic.planning.guard.rules.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.bucket_size import SOFT_LIMIT, measure_bucket

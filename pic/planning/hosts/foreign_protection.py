@@ -14,10 +14,11 @@ from pic.model.ingress import Key
 from pic.model.notices import Problem
 from pic.model.plan import LiveResource, Resource
 from pic.planning.desired import ProtectionRequest
-from pic.planning.hosts import closed_paths, effective_access
+from pic.planning.hosts import effective_access
+from pic.planning.hosts.backends import closed_paths
+from pic.planning.hosts.backends.routes import Routes
 from pic.planning.hosts.claims import Claim, ClaimedHost, MergedHost
 from pic.planning.hosts.controllers import unprotected_paths
-from pic.planning.hosts.routes import Routes
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.foreign import lost_annotations

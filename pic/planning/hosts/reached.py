@@ -19,7 +19,7 @@ from pic.model.proxies import MatchKind, PathMatch, Reference
 from pic.model.published import Detail, Published
 from pic.model.reach import PathRoute
 from pic.model.snapshot import Snapshot
-from pic.planning.hosts import cluster_addresses
+from pic.planning.hosts.backends import cluster_addresses
 from pic.planning.hosts.proxies.routes import EVERY_PATH, KINDS, parse_traefik_annotation
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 from pic.planning.sources import paths

@@ -10,7 +10,7 @@ from dataclasses import fields, replace
 from pic.model import names
 from pic.model.notices import Reason, Stop
 from pic.planning.desired import Claimants, Desired, RefusedClaim, group_refusals_by_source
-from pic.planning.hosts.backend_resolver import Resolver, Services
+from pic.planning.hosts.backends.backend_resolver import Resolver, Services
 from pic.planning.hosts.claiming import load_optional_planners
 from pic.planning.hosts.claims import ClaimedHost, Claims, MergedHost
 from pic.planning.hosts.member_lists import with_former_names

@@ -5,7 +5,7 @@ to 16 ConfigMaps, called buckets. Each entry and each bucket has a version numbe
 entry that stays the same keeps its serial, so that a run that changes nothing writes nothing.
 
 A host that is gone keeps its entry for a while. The name stays reserved for its namespace, and the
-guard, which judges risky changes, counts the removal (`pic.planning.guard.removals`).
+guard, which judges risky changes, counts the removal (`pic.planning.guard.findings.removals`).
 
 The guard holds a risky change until a user approves its digest, a code that pic prints. The digest
 covers the entry's time (`since`) and `serial`. So both must stay while the change is held, or the

@@ -12,7 +12,7 @@ from pic.model.ingress import Ingress
 from pic.model.notices import Reason, Stop
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
-from pic.planning.guard.protectors import Protectors
+from pic.planning.guard.rules.protectors import Protectors
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import (
     access_merge,

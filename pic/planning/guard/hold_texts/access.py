@@ -17,8 +17,8 @@ from pic.model.access_control.widening import may_narrow_rules
 from pic.model.names import INGRESS
 from pic.model.register import Barrier
 from pic.planning.guard import kinds
-from pic.planning.guard.compared_cells import format_old_and_new
 from pic.planning.guard.hold_texts.common import HoldText, describe_earlier_hold, join_reasons
+from pic.planning.guard.hold_texts.compared_cells import format_old_and_new
 from pic.planning.ownership import change_reasons
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN, SECRET_REFS
 

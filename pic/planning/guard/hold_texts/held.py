@@ -16,12 +16,12 @@ from pic.model.notices import Held, Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.planning import block_texts
 from pic.planning.guard import kinds
-from pic.planning.guard.circumstances import HoldCircumstances
-from pic.planning.guard.compared_cells import format_member_lists, format_old_and_new
+from pic.planning.guard.auto_approval.objections import describe_objection
 from pic.planning.guard.hold_texts.by_kind import describe_change
+from pic.planning.guard.hold_texts.circumstances import HoldCircumstances
 from pic.planning.guard.hold_texts.common import HoldText
+from pic.planning.guard.hold_texts.compared_cells import format_member_lists, format_old_and_new
 from pic.planning.guard.kinds import ExposedBy, GuardedChange
-from pic.planning.guard.objections import describe_objection
 from pic.planning.guard.subjects import RecordSubject
 from pic.planning.hosts.protections import is_public
 from pic.planning.ownership.next_register import WithheldFor

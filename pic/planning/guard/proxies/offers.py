@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from pic.core import wording
 from pic.core.remedies import Approve
 from pic.model.notices import Notice, Reason, Ref, Verdict
-from pic.planning.guard.digests import Digests
+from pic.planning.guard.approval.digests import Digests
 from pic.planning.guard.kinds import ProxyExposure
 
 

@@ -35,15 +35,15 @@ from pic.model.register import HostEntry, ProxyEntry, hash_source
 from pic.planning import block_texts
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
-from pic.planning.guard.digests import Digests
-from pic.planning.guard.hashed_values import list_proxy_tokens
+from pic.planning.guard.approval.digests import Digests
+from pic.planning.guard.approval.hashed_values import list_proxy_tokens
 from pic.planning.guard.hold_texts.at_proxies import describe_lost_filter, describe_unapproved
-from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.kinds import ExposedBy, ExposedRoutes, GuardedChange, collect_subject_ids
 from pic.planning.guard.proxies import bypasses, lost_logins, opt_ins
 from pic.planning.guard.proxies.lost_logins import ProxyLogins
 from pic.planning.guard.proxies.offers import ProxyOffers
 from pic.planning.guard.proxies.unapproved import ExposedItem, Unapproved, select_kept_tokens
+from pic.planning.guard.rules.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access, reached

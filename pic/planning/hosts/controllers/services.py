@@ -6,7 +6,7 @@ from pic.core import wording
 from pic.model.ingress import Service, ServicePort
 from pic.model.notices import Problem, Reason
 from pic.model.snapshot import Snapshot
-from pic.planning.hosts.backend_resolver import BackendError, Resolver
+from pic.planning.hosts.backends.backend_resolver import BackendError, Resolver
 from pic.planning.hosts.proxies.proxy_service import HTTPS_PORTS, ProxyService
 from pic.planning.sources.files import Absences
 from pic.settings.parse import Settings

@@ -6,8 +6,8 @@ from pic.model.backends import Backend
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import ProxyEntry
 from pic.model.spec import Spec
+from pic.planning.hosts.backends.routes import Route
 from pic.planning.hosts.claims import Claim
-from pic.planning.hosts.routes import Route
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources import paths

@@ -20,12 +20,12 @@ from pic.model.ports import HostOrPort
 from pic.model.snapshot import Snapshot
 from pic.model.spec import HttpConfig
 from pic.planning.desired import RefusedClaim
-from pic.planning.hosts.backend_resolver import BackendError
+from pic.planning.hosts.backends.backend_resolver import BackendError
+from pic.planning.hosts.backends.routes import Route, Routes
 from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader, MergedHost
 from pic.planning.hosts.merge import Merger
 from pic.planning.hosts.precedence import settle_hosts
 from pic.planning.hosts.public_ports import port_lists
-from pic.planning.hosts.routes import Route, Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.notice_log import MOST_PORTS
 from pic.planning.ownership.memory import Memory

@@ -14,8 +14,8 @@ from pic.model.plan import LiveResource
 from pic.model.published import PublicResource, Published, Site
 from pic.model.snapshot import Snapshot
 from pic.model.spec import Spec
-from pic.planning.hosts import cluster_addresses
-from pic.planning.hosts.cluster_addresses import ServiceAndPort
+from pic.planning.hosts.backends import cluster_addresses
+from pic.planning.hosts.backends.cluster_addresses import ServiceAndPort
 from pic.planning.hosts.proxies.index import Proxy
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts

@@ -8,7 +8,7 @@ from pic.model import names
 from pic.model.plan import Resource
 from pic.model.ports import Port
 from pic.model.published import Published
-from pic.planning.hosts import cluster_addresses
+from pic.planning.hosts.backends import cluster_addresses
 from pic.settings.parse import Settings, Tenants
 from pic.settings.proxy_entries import ControllerEntry, GatewayEntry
 from pic.targets.pangolin_api.importing.proposals import ProposedMove, join_names

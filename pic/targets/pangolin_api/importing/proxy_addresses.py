@@ -14,7 +14,7 @@ from pic.model.ingress import Key
 from pic.model.notices import Ref
 from pic.model.published import Published
 from pic.model.snapshot import Snapshot
-from pic.planning.hosts import cluster_addresses
+from pic.planning.hosts.backends import cluster_addresses
 from pic.planning.hosts.proxies.index import ProxyIndex
 from pic.planning.hosts.proxies.routes import ProxyRoutes
 from pic.settings.parse import Settings

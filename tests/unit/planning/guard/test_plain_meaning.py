@@ -4,8 +4,8 @@ import pytest
 
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.access_control.widening import find_widenings
-from pic.planning.guard.objections import describe_objection
-from pic.planning.guard.plain_meaning import find_excess
+from pic.planning.guard.auto_approval.objections import describe_objection
+from pic.planning.guard.auto_approval.plain_meaning import find_excess
 from pic.planning.sources.access_values import parse_rules
 from tests.support.wording import says
 

@@ -4,7 +4,7 @@ from datetime import timedelta
 from typing import Any
 
 from pic.model.register import GoneBy, HostEntry, RecordEntry
-from pic.planning.guard.removals import (
+from pic.planning.guard.findings.removals import (
     Excess,
     Removal,
     find_excess_removals,

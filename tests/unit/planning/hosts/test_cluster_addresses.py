@@ -8,7 +8,7 @@ from pic.model.ports import Port
 from pic.model.published import PublicBackend, PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
 from pic.model.snapshot import Snapshot
-from pic.planning.hosts.cluster_addresses import find_backend_service, find_resolving_sites
+from pic.planning.hosts.backends.cluster_addresses import find_backend_service, find_resolving_sites
 
 NODE = "192.168.1.5"
 SERVICES = (

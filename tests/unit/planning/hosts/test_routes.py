@@ -5,9 +5,9 @@ from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.serialise import rank_backend
 from pic.planning.decision_log import DecisionLog
-from pic.planning.hosts.backend_resolver import Resolver
+from pic.planning.hosts.backends.backend_resolver import Resolver
+from pic.planning.hosts.backends.routes import Route, Routes
 from pic.planning.hosts.claims import Claim
-from pic.planning.hosts.routes import Route, Routes
 from pic.planning.sources.paths import ROOT, PangolinMatch
 from pic.settings.parse import Settings
 from tests.support.unworded import sentences, unworded

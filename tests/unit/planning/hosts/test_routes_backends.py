@@ -5,7 +5,7 @@ import pytest
 from pic.model.backends import Backend
 from pic.model.ingress import ResourceBackend, Service, ServiceBackend, ServicePort
 from pic.model.notices import Problem, Reason
-from pic.planning.hosts.backend_resolver import BackendError, Resolver
+from pic.planning.hosts.backends.backend_resolver import BackendError, Resolver
 from pic.settings.parse import Settings
 from tests.support.wording import says
 

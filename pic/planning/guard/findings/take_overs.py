@@ -20,7 +20,8 @@ from pic.model.reach import PathRoute
 from pic.planning.guard import kinds
 from pic.planning.guard.kinds import GuardedChange
 from pic.planning.guard.subject_indexes import HostSubjects
-from pic.planning.hosts import cluster_addresses, effective_access, reached
+from pic.planning.hosts import effective_access, reached
+from pic.planning.hosts.backends import cluster_addresses
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
 from pic.planning.ownership.plan_request import PlanRequest

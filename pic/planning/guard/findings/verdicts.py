@@ -18,10 +18,11 @@ from typing import TypeVar
 
 from pic.model.plan import LiveRecord, LiveResource
 from pic.planning.desired import Cause, Desired
-from pic.planning.guard import hold_marks, kinds, removals, server_names, widened_hosts
+from pic.planning.guard import hold_marks, kinds
+from pic.planning.guard.findings import removals, server_names, widened_hosts
+from pic.planning.guard.findings.planned_moves import find_host_move, find_record_move
+from pic.planning.guard.findings.removals import Removal
 from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
-from pic.planning.guard.planned_moves import find_host_move, find_record_move
-from pic.planning.guard.removals import Removal
 from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects, is_outside_namespaces
 from pic.planning.guard.subjects import RecordSubject, Subject
 from pic.planning.hosts import api_host

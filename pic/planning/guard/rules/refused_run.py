@@ -12,7 +12,7 @@ from dataclasses import replace
 from pic.model.plan import Plan, Record, make_record_id
 from pic.planning.changes import compute_changes
 from pic.planning.desired import Desired
-from pic.planning.guard.holds import Hold, PlanBuilder, make_live_form_hold
+from pic.planning.guard.rules.holds import Hold, PlanBuilder, make_live_form_hold
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.ownership import markers

@@ -14,9 +14,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from pic.planning.guard import kinds
-from pic.planning.guard.hashed_values import list_proxy_tokens
-from pic.planning.guard.holds import make_hold
+from pic.planning.guard.approval.hashed_values import list_proxy_tokens
 from pic.planning.guard.kinds import REMOVALS, GuardedChange
+from pic.planning.guard.rules.holds import make_hold
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.ownership import moves
 

@@ -20,19 +20,19 @@ from pic.model.access_control.policy import AccessPolicy
 from pic.model.register import Barrier
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
-from pic.planning.guard.holds import PlanBuilder
-from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
-from pic.planning.guard.objections import (
+from pic.planning.guard.auto_approval.objections import (
     PlainObjection,
 )
-from pic.planning.guard.openness import Openness, measure_openness
+from pic.planning.guard.findings.openness import Openness, measure_openness
+from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
+from pic.planning.guard.rules.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
 from pic.planning.ownership.plan_request import PlanRequest
 
 if TYPE_CHECKING:
-    from pic.planning.guard.second_names import SecondNames
+    from pic.planning.guard.findings.second_names import SecondNames
 
 
 class OpenedNames:
@@ -53,7 +53,7 @@ class OpenedNames:
 
     @cached_property
     def _second_names(self) -> "SecondNames":
-        from pic.planning.guard.second_names import SecondNames  # noqa: PLC0415 - keeps the watcher small
+        from pic.planning.guard.findings.second_names import SecondNames  # noqa: PLC0415 - keeps the watcher small
 
         return SecondNames(self._request, self._desired)
 

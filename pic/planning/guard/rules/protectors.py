@@ -26,7 +26,7 @@ from pic.model.notices import NO_STOP, Reason, Ref
 from pic.model.plan import Resource
 from pic.model.register import hash_source
 from pic.planning.desired import Desired, group_refusals_by_source
-from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.rules.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import access_merge

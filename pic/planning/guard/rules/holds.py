@@ -28,7 +28,7 @@ from pic.model.plan import LiveResource, Record, Resource
 from pic.model.register import HostEntry
 from pic.planning import block_texts
 from pic.planning.guard import kinds
-from pic.planning.guard.hashed_values import list_proxy_tokens
+from pic.planning.guard.approval.hashed_values import list_proxy_tokens
 from pic.planning.guard.kinds import REMOVALS, GuardedChange
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject, RecordSubject

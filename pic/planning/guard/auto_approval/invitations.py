@@ -27,7 +27,7 @@ from pic.model.notices import make_digest
 from pic.model.plan import Resource
 from pic.model.published import Members, fold_user_name
 from pic.model.register import HostEntry, hash_source
-from pic.planning.guard import access_annotations
+from pic.planning.guard.auto_approval import access_annotations
 from pic.planning.hosts import written_members
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations

@@ -22,7 +22,8 @@ from typing import assert_never
 from pic.model.notices import combine_digests, make_digest
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import AnyEntry, Register
-from pic.planning.guard import hashed_values, kinds
+from pic.planning.guard import kinds
+from pic.planning.guard.approval import hashed_values
 from pic.planning.guard.kinds import REMOVALS, GuardedChange
 from pic.planning.guard.subjects import Subject
 from pic.planning.hosts import protections

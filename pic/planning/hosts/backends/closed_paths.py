@@ -19,10 +19,10 @@ from pic.model.ingress import IngressPath, ServiceBackend
 from pic.model.serialise import rank_backend
 from pic.model.snapshot import Snapshot
 from pic.planning.hosts import reached
-from pic.planning.hosts.backend_resolver import Resolver
+from pic.planning.hosts.backends.backend_resolver import Resolver
+from pic.planning.hosts.backends.cluster_addresses import parse_service_address
+from pic.planning.hosts.backends.routes import Routes, WrittenPath
 from pic.planning.hosts.claims import Claim
-from pic.planning.hosts.cluster_addresses import parse_service_address
-from pic.planning.hosts.routes import Routes, WrittenPath
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import paths
 from pic.planning.sources.annotations import PREFIX, Switch, parse_switch

@@ -20,7 +20,7 @@ from pic.model.access_control.rule_lists import Rules
 from pic.model.access_control.shadowed_rules import find_newly_shadowed_rules
 from pic.model.access_control.widening import Widening
 from pic.model.ingress import Ingress
-from pic.planning.guard.objections import (
+from pic.planning.guard.auto_approval.objections import (
     AmbiguousPathRule,
     BroadAllowRule,
     DoubtedLoss,

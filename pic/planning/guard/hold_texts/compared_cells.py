@@ -11,7 +11,8 @@ from pic.model import formats
 from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.access_control.rule_lists import RuleAdded, RuleRemoved
 from pic.model.access_control.widening import Widening
-from pic.planning.guard import hashed_values, kinds
+from pic.planning.guard import kinds
+from pic.planning.guard.approval import hashed_values
 from pic.planning.hosts import protections
 
 

@@ -14,9 +14,9 @@ from pic.model.ingress import ServiceBackend
 from pic.model.notices import Problem, Reason
 from pic.model.plan import LiveResource
 from pic.model.register import HostEntry
-from pic.planning.hosts.backend_resolver import BackendError, Resolver
+from pic.planning.hosts.backends.backend_resolver import BackendError, Resolver
+from pic.planning.hosts.backends.routes import Routes
 from pic.planning.hosts.claims import ClaimedHost
-from pic.planning.hosts.routes import Routes
 from pic.planning.ownership.edits import has_edited_backends
 
 

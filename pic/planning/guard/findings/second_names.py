@@ -29,7 +29,7 @@ from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import Barrier, hash_source
 from pic.planning.desired import Desired
-from pic.planning.guard.access_annotations import SSO
+from pic.planning.guard.auto_approval.access_annotations import SSO
 from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
 from pic.planning.ownership import hand_made, moves

@@ -15,7 +15,7 @@ from pic.model.plan import Plan
 from pic.planning.changes import compute_changes
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
-from pic.planning.guard.digests import Digests
+from pic.planning.guard.approval.digests import Digests
 from pic.planning.guard.kinds import GuardedChange
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.plan_request import PlanRequest

@@ -26,9 +26,9 @@ from pic.model.plan import Resource
 from pic.planning import block_texts
 from pic.planning.desired import Desired, ProtectionRequest
 from pic.planning.guard import kinds
-from pic.planning.guard.holds import Hold, PlanBuilder
 from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
-from pic.planning.guard.protectors import Protectors
+from pic.planning.guard.rules.holds import Hold, PlanBuilder
+from pic.planning.guard.rules.protectors import Protectors
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access, invalid_blocks

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 
 from pic.model.notices import Ref
 from pic.planning.desired import Desired
-from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.rules.holds import PlanBuilder
 from pic.planning.guard.subjects import Subject
 from pic.planning.ownership.plan_request import PlanRequest
 

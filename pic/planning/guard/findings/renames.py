@@ -27,9 +27,9 @@ from pic.model.plan import LiveResource, Resource
 from pic.model.register import Barrier, GoneBy, HostEntry, hash_source, parse_time
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
-from pic.planning.guard import removals, server_names
-from pic.planning.guard.openness import Openness, measure_openness
-from pic.planning.guard.second_names import Bypass, SecondNames
+from pic.planning.guard.findings import removals, server_names
+from pic.planning.guard.findings.openness import Openness, measure_openness
+from pic.planning.guard.findings.second_names import Bypass, SecondNames
 from pic.planning.hosts import effective_access, reached
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import Inventory

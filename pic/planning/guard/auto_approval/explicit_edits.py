@@ -36,22 +36,22 @@ from pic.model.marks import FlagMark
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import AccessAnnotations, has_expired, hash_source
 from pic.planning.desired import Desired
-from pic.planning.guard import (
+from pic.planning.guard import kinds
+from pic.planning.guard.auto_approval import (
     access_annotations,
-    kinds,
     plain_meaning,
     protection_wishes,
     rollbacks,
 )
-from pic.planning.guard.access_annotations import BLOCK, SSO
-from pic.planning.guard.holds import PlanBuilder
-from pic.planning.guard.invitations import Invitations
-from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
-from pic.planning.guard.objections import (
+from pic.planning.guard.auto_approval.access_annotations import BLOCK, SSO
+from pic.planning.guard.auto_approval.invitations import Invitations
+from pic.planning.guard.auto_approval.objections import (
     MOST_LOGINS,
     Objection,
     PlainObjection,
 )
+from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
+from pic.planning.guard.rules.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access

@@ -17,8 +17,8 @@ from pic.model.access_control.rule_lists import Rules
 from pic.model.plan import LiveResource, Resource
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
-from pic.planning.guard.holds import Hold, PlanBuilder
 from pic.planning.guard.kinds import GuardedChange
+from pic.planning.guard.rules.holds import Hold, PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access

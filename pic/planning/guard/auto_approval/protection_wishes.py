@@ -17,7 +17,7 @@ from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced
 from pic.model.plan import Resource
 from pic.model.proxies import FilterKind
-from pic.planning.guard.objections import (
+from pic.planning.guard.auto_approval.objections import (
     Objection,
     PlainObjection,
     SeemingRestriction,

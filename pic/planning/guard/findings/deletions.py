@@ -21,12 +21,12 @@ from pic.model.plan import LiveResource
 from pic.model.register import GoneBy, HostEntry
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
-from pic.planning.guard.holds import Hold, PlanBuilder
+from pic.planning.guard.findings.planned_moves import find_host_move
+from pic.planning.guard.findings.verdicts import Verdicts
 from pic.planning.guard.kinds import REMOVALS, GuardedChange, HandMadeLoss, collect_subject_ids
-from pic.planning.guard.planned_moves import find_host_move
+from pic.planning.guard.rules.holds import Hold, PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
-from pic.planning.guard.verdicts import Verdicts
 from pic.planning.hosts import effective_access
 from pic.planning.ownership import hand_made
 from pic.planning.ownership.inventory import make_live_form

@@ -21,7 +21,7 @@ from pic.model.ingress import (
 )
 from pic.model.notices import Notice, Problem, Reason
 from pic.model.serialise import rank_backend
-from pic.planning.hosts.backend_resolver import (
+from pic.planning.hosts.backends.backend_resolver import (
     BY_ANNOTATION,
     BY_PORT,
     BackendError,

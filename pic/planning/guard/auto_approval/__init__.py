@@ -1,0 +1,1 @@
+"""Says which changes `pic:autoApprove` may deploy. Begin with `explicit_edits`."""

@@ -1,0 +1,1 @@
+"""Finds the changes that need an approval. Begin with `verdicts`, which applies the limits."""

@@ -1,0 +1,1 @@
+"""Finds the backend of each path of a host, and the paths that are closed."""
