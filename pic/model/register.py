@@ -174,7 +174,7 @@ class HostEntry(HostOrPort):
             This leaves out the temporary block of a host that is `withheld` or `closed`.
         since: When this entry began, or when the host last changed its namespace.
         serial: The entry's version. Digests cover it, so an approval fits only one version. It
-            rises with each approval and with most changes; `ownership.next_register` has the
+            rises with each approval and with most changes; `ownership.entry_versions` has the
             exceptions.
         gone: When pic noticed that the host is gone; empty while it is exposed.
         gone_by: Who removed or closed the host; None while it is exposed.

@@ -23,7 +23,7 @@ from pic.planning.guard.auto_approval import access_annotations, invitations, ro
 from pic.planning.guard.rules.protectors import Protectors
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access, written_members
-from pic.planning.ownership.next_register import make_entry_from_live
+from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations
 from pic.planning.sources.keys import PASSING

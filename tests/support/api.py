@@ -25,7 +25,7 @@ from pic.model.names import (
     make_register_name,
 )
 from pic.model.register import Register
-from pic.planning.ownership import next_register
+from pic.planning.ownership import live_entries
 from pic.snapshot import failures, pangolin, register
 from tests.support import memories
 from tests.support.http_server import StandInServer
@@ -302,7 +302,7 @@ def config_maps(*live: Mapping[str, object]) -> list[dict[str, Any]]:
     remembered = memories.register(
         (
             replace(
-                next_register.make_entry_from_live(it),
+                live_entries.make_entry_from_live(it),
                 source=f"Ingress/{it.labels[NAME_LABEL]}",
                 serial=1,
             )

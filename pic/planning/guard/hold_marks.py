@@ -16,11 +16,13 @@ comment that shows which stack has made it. Its owner is then a guess. Once a ru
 the register and Pulumi's state have it, and without the mark later runs would trust that guess.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Sequence
 from typing import assert_never
 
 from pic.model.marks import EntryMark, FlagMark, LimitMark
 from pic.model.notices import Verdict
+from pic.model.plan import Record, Resource
+from pic.model.register import AnyEntry
 from pic.model.stored_marks import round_ratio, sort_marks
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
@@ -28,9 +30,8 @@ from pic.planning.guard.approval.hashed_values import list_proxy_tokens
 from pic.planning.guard.auto_approval.objections import (
     PlainObjection,
 )
-from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
-from pic.planning.guard.rules.holds import PlanBuilder
-from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
+from pic.planning.guard.kinds import GuardedChange
+from pic.planning.guard.subjects import Subject
 from pic.planning.hosts import logins
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
@@ -61,33 +62,31 @@ def _still_holds(mark: EntryMark, current: LimitMark) -> bool:
 
 def compute_next_marks(
     request: PlanRequest,
+    entry: AnyEntry | None,
     held: Sequence[GuardedChange],
-    builder: PlanBuilder,
-    hosts: HostSubjects,
-    records: RecordSubjects,
-) -> dict[str, tuple[EntryMark, ...]]:
-    """Return the marks that hosts and DNS records have after a run, by host or record id.
+    declared: Resource | Record | None,
+    live: Subject | None,
+) -> tuple[EntryMark, ...]:
+    """Return the marks that a host or DNS record has after a run.
 
-    Old marks stay until the host or record is deployed as its sources, such as Ingresses, ask. Each
-    change that a limit holds adds a mark, unless it only waits for earlier removals to leave
-    `pic:removalWindow`.
+    The marks of its old `entry` stay until it is deployed as its sources ask. Each change that a
+    limit holds adds a mark, unless it only waits for earlier removals to leave `pic:removalWindow`.
     """
-    register = request.memory.register
-    marks: dict[str, set[EntryMark]] = {}
-    for entries in (register.hosts, register.records):
-        for name, entry in entries.items():
-            # `INFERRED` is decided anew below.
-            if entry.marks and not _follows_sources(name, builder):
-                marks[name] = set(entry.marks) - {FlagMark.INFERRED}
+    marks: set[EntryMark] = set()
+    if entry and (declared is None or declared.kept):
+        marks = set(entry.marks) - {FlagMark.INFERRED}
     for change in held:
         mark = _make_limit_mark(change.verdict, request.settings)
         if mark and _leaves_mark(change):
-            marks.setdefault(change.subject.id, set()).add(mark)
+            marks.add(mark)
         if _exceeds_login_limit(change, request.settings):
-            marks.setdefault(change.subject.id, set()).add(FlagMark.MANY_LOGINS)
-    for name in _find_inferred_ids(builder, hosts, records):
-        marks.setdefault(name, set()).add(FlagMark.INFERRED)
-    return {name: sort_marks(marks[name]) for name in marks}
+            marks.add(FlagMark.MANY_LOGINS)
+    # The run declares this without a source, because one may still arrive. An entry with `AWAITED`
+    # was copied from the old cluster's register, so its owner is no guess.
+    is_awaited = declared and not declared.owners and live and live.is_awaited
+    if is_awaited and live and FlagMark.AWAITED not in live.entry.marks:
+        marks.add(FlagMark.INFERRED)
+    return sort_marks(marks)
 
 
 def _leaves_mark(held: GuardedChange) -> bool:
@@ -99,32 +98,25 @@ def _leaves_mark(held: GuardedChange) -> bool:
     return not (isinstance(held, kinds.ClosingDeletion) or list_proxy_tokens(held))
 
 
-def with_opt_outs(
-    marks: Mapping[str, tuple[EntryMark, ...]],
-    held: Sequence[GuardedChange],
-    builder: PlanBuilder,
-    desired: Desired,
-    memory: Memory,
-) -> dict[str, tuple[EntryMark, ...]]:
-    """Return the marks, with `OPTED_OUT` for hosts whose `sso: "false"` pic could otherwise forget.
+def needs_opt_out_mark(
+    resource: Resource, desired: Desired, memory: Memory, *, is_held: bool
+) -> bool:
+    """Say whether pic could forget a host's `sso: "false"` without the mark `OPTED_OUT`.
 
     `sso: "false"` opts a host out of `pic:defaultLogin`. The annotations that the register stores
     usually show that, but they may be outdated or empty while a change of the host is held. The
     mark also stays after the annotation has gone, while a login from Pangolin's dashboard delays
     the default login.
     """
-    completed = dict(marks)
-    held_hosts = collect_subject_ids(held)
-    for name, resource in builder.resources.items():
-        requested = desired.requested_access.get(resource.key)
-        if requested and requested.no_sso:
-            needs_mark = name in held_hosts and not resource.kept
-        else:
-            entry = memory.register.hosts.get(name)
-            needs_mark = bool(entry and logins.has_opted_out(entry) and resource.policy.has_login)
-        if needs_mark and not resource.spec.policy.has_login:
-            completed[name] = sort_marks((*marks.get(name, ()), FlagMark.OPTED_OUT))
-    return completed
+    if resource.spec.policy.has_login:
+        return False
+    requested = desired.requested_access.get(resource.key)
+    if requested and requested.no_sso:
+        return is_held and not resource.kept
+    entry = memory.register.hosts.get(resource.host)
+    if memory.find_inherited_entry(resource.host):
+        entry = memory.find_entry(resource.host)
+    return bool(entry and logins.has_opted_out(entry) and resource.policy.has_login)
 
 
 def _exceeds_login_limit(held: GuardedChange, settings: Settings) -> bool:
@@ -135,37 +127,6 @@ def _exceeds_login_limit(held: GuardedChange, settings: Settings) -> bool:
         settings.auto_approve is AutoApprove.EXPLICIT
         or FlagMark.MANY_LOGINS in held.subject.entry.marks
     )
-
-
-def _find_inferred_ids(
-    builder: PlanBuilder, hosts: HostSubjects, records: RecordSubjects
-) -> Iterator[str]:
-    """Yield the ids of the hosts and DNS records that get the mark `INFERRED`, anew in each run.
-
-    The run declares them although no source asks for them, because their source may still arrive,
-    as in a rebuilt cluster. pic knows only that this stack has made them. An entry with the mark
-    `AWAITED` is left out: it was copied from the old cluster's register, so its owner is known.
-    """
-    without_source = (
-        *(
-            hosts.find_live(name)
-            for name, resource in builder.resources.items()
-            if not resource.owners
-        ),
-        *(records.find_live(name) for name, record in builder.records.items() if not record.owners),
-    )
-    for subject in without_source:
-        if subject and subject.is_awaited and FlagMark.AWAITED not in subject.entry.marks:
-            yield subject.id
-
-
-def _follows_sources(name: str, builder: PlanBuilder) -> bool:
-    """Say whether a run declares a host or record as its sources ask, so old marks can end.
-
-    Sources are the Ingresses or routes that ask for it. `kept` means that it stays as it is.
-    """
-    declared = builder.resources.get(name) or builder.records.get(name)
-    return declared is not None and not declared.kept
 
 
 def _make_limit_mark(verdict: Verdict, settings: Settings) -> LimitMark | None:

@@ -536,6 +536,14 @@ def collect_subject_ids(changes: Iterable[GuardedChange]) -> set[str]:
     return {change.subject.id for change in changes}
 
 
+def group_by_subject(changes: Iterable[GuardedChange]) -> dict[str, list[GuardedChange]]:
+    """Return the changes of each host or record, by its id."""
+    grouped: dict[str, list[GuardedChange]] = {}
+    for change in changes:
+        grouped.setdefault(change.subject.id, []).append(change)
+    return grouped
+
+
 def is_given_up(change: GuardedChange) -> bool:
     """Say whether a change moves a subject that its owner no longer asks for."""
     return isinstance(change, OwnerChange) and change.is_given_up

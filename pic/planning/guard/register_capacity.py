@@ -14,13 +14,13 @@ from pic.model import bucket_data
 from pic.model.access_control import unmanaged
 from pic.model.access_control.access import NO_ACCESS, as_json
 from pic.model.access_control.policy import OPEN
+from pic.model.decisions import EntryNotes, Exposed, HostDecision, RecordDecision
 from pic.model.notices import Problem, Reason
 from pic.model.plan import Record, Resource, make_record_id
 from pic.model.register import AnyEntry, Bucket, HostEntry, RecordEntry, choose_bucket
 from pic.planning.desired import Desired, RefusedClaim
 from pic.planning.guard.auto_approval import invitations
 from pic.planning.guard.auto_approval.explicit_edits import ExplicitEdits
-from pic.planning.guard.rules.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.bucket_size import SOFT_LIMIT, measure_bucket
@@ -62,10 +62,11 @@ def fit_into_register(request: PlanRequest, desired: Desired, notices: NoticeLog
         cluster_id=request.snapshot.cluster_id,
         serials={},
         members=MemberIndex(request.snapshot.published),
-        gateways=desired.gateways,
-        annotations=edits.build_register_annotations(PlanBuilder(resources, records)),
     )
-    register = builder.build(resources, records, reasons={})
+    register = builder.build(
+        {host: _decide_on_trial(resource, desired, edits) for host, resource in resources.items()},
+        {name: RecordDecision(record) for name, record in records.items()},
+    )
     ingresses = request.snapshot.index_sources()
     obstacles = dict(desired.obstacles)
     readable_sources = dict(desired.readable_sources)
@@ -98,6 +99,14 @@ def fit_into_register(request: PlanRequest, desired: Desired, notices: NoticeLog
         readable_sources=readable_sources,
         refused_records=tuple(refused),
     )
+
+
+def _decide_on_trial(resource: Resource, desired: Desired, edits: ExplicitEdits) -> HostDecision:
+    """Return the decision for a host if the guard held nothing, with the notes that can be long."""
+    fate = Exposed(resource)
+    gateways = tuple(sorted(desired.gateways.get((resource.namespace, resource.host), ())))
+    notes = EntryNotes(annotations=edits.build_next_baseline(fate), gateways=gateways)
+    return HostDecision(fate, notes)
 
 
 def _revert_host(

@@ -32,7 +32,7 @@ from pic.planning.guard.subjects import (
 from pic.planning.hosts import stack_conflicts
 from pic.planning.ownership import conflicts, markers, moves
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.next_register import make_entry_from_live
+from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import Switch
@@ -137,18 +137,17 @@ class HostSubjects:
         same_name = (live for live in objects if live.key == resource.key)
         return next((live for live in (*same_name, *objects) if not live.going), None)
 
-    def collect_removed_access(self, staying: Collection[str]) -> dict[str, AccessPolicy]:
-        """Return the access of each live host that the run removes, for the register to keep.
+    def find_removed_access(self, host: str) -> AccessPolicy | None:
+        """Return the access of a host that pic deletes, for the register; None if it is not live.
 
-        `staying` has the hosts that exist after the run. Once the register has hosts, only hosts
-        that were read from Pangolin itself (`is_observed`) are included. The PangolinResources of
-        the operator are not trusted then, because the users of their namespace can edit them.
+        Once the register has hosts, only a resource that was read from Pangolin itself counts. The
+        operator's objects are not trusted then, because the users of their namespace can edit them.
         """
-        return {
-            host.id: host.approved
-            for host in self.find_removed(staying)
-            if not self._memory.register.hosts or (host.live and host.live.is_observed)
-        }
+        for live in reversed(self._inventory.get_own_objects(host)):
+            is_trusted = live.is_observed or not self._memory.register.hosts
+            if is_trusted and not self._is_garbage_collected(live):
+                return self._make_unplanned_subject(live).approved
+        return None
 
     def any_source_stays(self, staying: Collection[str]) -> bool:
         """Say whether a source of some live host is also a source of a host that stays.
@@ -210,18 +209,15 @@ class HostSubjects:
         conflict = stack_conflicts.find_conflict(subject.id, self._inventory, self._memory)
         return conflict is not None and conflict.is_lost
 
-    def find_garbage_collected(self, staying: Collection[str]) -> Iterator[str]:
-        """Yield the registered hosts that disappear without a deletion by pic.
+    def is_gone_without_pic(self, host: str) -> bool:
+        """Say whether a host's objects are gone already, or Kubernetes deletes them."""
+        is_registered = host in self._memory.register.hosts
+        lives = self._inventory.get_own_objects(host)
+        return is_registered and all(map(self._is_garbage_collected, lives))
 
-        Their objects are gone already, or Kubernetes deletes them together with their sources.
-        `staying` has the hosts that exist after the run.
-        """
-        for host in self._memory.register.hosts.keys() - staying:
-            if all(map(self._is_garbage_collected, self._inventory.get_own_objects(host))):
-                yield host
-
-    def find_left_with_operator(self, staying: Collection[str]) -> set[str]:
-        """Return the registered hosts that only an object of the stack's former operator has.
+    @cached_property
+    def left_with_operator(self) -> set[str]:
+        """The registered hosts that only an object of the stack's former operator has.
 
         Such a stack has switched from the operator's PangolinResources to Pangolin's API. It
         neither plans nor removes these hosts, so they must not be recorded as gone.
@@ -229,7 +225,7 @@ class HostSubjects:
         operated = {live.host for live in self._snapshot.operated if not live.going}
         # Only the entry of a host that pic has written to Pangolin itself has a `spec_hash`.
         unmoved = {entry.host for entry in self.entries if not entry.spec_hash}
-        return (operated & unmoved).difference(self.live_ids, staying)
+        return (operated & unmoved) - self.live_ids
 
     def _find_known_host(self, resource: Resource) -> HostSubject | None:
         """Return the subject of a planned host that is live or registered; None for a new host."""

@@ -28,7 +28,7 @@ from pic.model.resource_types import KIND
 from pic.model.spec import Spec
 from pic.planning.hosts import cut_lists, effective_access
 from pic.planning.ownership import moves, write_notes
-from pic.planning.ownership.next_register import format_tunnel
+from pic.planning.ownership.live_entries import format_tunnel
 
 # The address and the port of a backend. A `Spec` calls its backends `targets`, as Pangolin does.
 _ADDRESS = attrgetter("ip", "port")

@@ -55,7 +55,7 @@ from pic.planning.hosts.claims import Claim, ClaimedHost, Claims
 from pic.planning.hosts.role_slips import RoleSlips
 from pic.planning.hosts.rules import HostRules
 from pic.planning.hosts.written_access import WrittenAccess, list_named_methods
-from pic.planning.ownership.next_register import make_entry_from_live
+from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import IngressOptions

@@ -23,8 +23,8 @@ from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part, i
 from pic.model.pass_through import HOST_HEADER
 from pic.model.plan import LiveResource
 from pic.model.register import HostEntry
+from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.next_register import make_entry_from_live
 
 
 def describe_settings(live: LiveResource, memory: Memory) -> list[str]:

@@ -16,7 +16,7 @@ from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, make_live_form
-from pic.planning.ownership.next_register import make_entry_from_live
+from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.plan import plan_desired_hosts
 from pic.report.findings import Finding

@@ -9,10 +9,12 @@ and change nothing. So that digest stays unused, and the command that pic prints
 has the digests of all held changes of its host.
 """
 
-from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
+from pic.model.decisions import (
+    get_remembered_resource,
+)
 from pic.planning.guard import kinds
 from pic.planning.guard.approval.hashed_values import list_proxy_tokens
 from pic.planning.guard.kinds import REMOVALS, GuardedChange
@@ -23,11 +25,8 @@ from pic.planning.ownership import moves
 
 def group_by_host(changes: Iterable[GuardedChange]) -> dict[str, list[GuardedChange]]:
     """Return the changes of each host, without removals, which always stand alone."""
-    changes_by_host: dict[str, list[GuardedChange]] = defaultdict(list)
-    for change in changes:
-        if isinstance(change.subject, HostSubject) and change.verdict not in REMOVALS:
-            changes_by_host[change.subject.id].append(change)
-    return dict(changes_by_host)
+    of_hosts = (change for change in changes if isinstance(change.subject, HostSubject))
+    return kinds.group_by_subject(change for change in of_hosts if change.verdict not in REMOVALS)
 
 
 def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
@@ -42,7 +41,7 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
     if isinstance(change, kinds.HostMove):
         return can_move(others)
     outcome_if_approved = make_hold(others)
-    resource = outcome_if_approved.remembered_resource
+    resource = get_remembered_resource(outcome_if_approved)
     # An approval is recorded in the host's entry in the register, pic's ConfigMaps. That is
     # impossible if the host gets no entry. It is also impossible if the host stays closed (blocked
     # in place of being deleted), since its entry then does not change.
@@ -62,7 +61,7 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
 
 def can_move(held: Sequence[GuardedChange]) -> bool:
     """Say whether a host would get to its new namespace, although the changes in `held` wait."""
-    resource = make_hold(held).remembered_resource
+    resource = get_remembered_resource(make_hold(held))
     return resource is not None and not resource.kept
 
 

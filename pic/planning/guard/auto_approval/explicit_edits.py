@@ -30,6 +30,10 @@ from pic.model.access_control.widening import (
     is_admitted,
     restrict_policy,
 )
+from pic.model.decisions import (
+    Blocked,
+    Declared,
+)
 from pic.model.formats import SWITCH_IMPLIED, SWITCH_OFF, SWITCH_ON, Standing
 from pic.model.ingress import Ingress
 from pic.model.marks import FlagMark
@@ -51,7 +55,6 @@ from pic.planning.guard.auto_approval.objections import (
     PlainObjection,
 )
 from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
-from pic.planning.guard.rules.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
@@ -295,7 +298,7 @@ class ExplicitEdits:
             planned,
             self._list_sources(planned.host),
             wanted,
-            self._proxies.find_virtual_host(planned) if self._proxies else None,
+            self._proxies.exposures.find_virtual_host(planned) if self._proxies else None,
             drops_requirement=any(edit.deletes(REQUIRE_LOGIN) for edit in edits),
         )
 
@@ -336,20 +339,17 @@ class ExplicitEdits:
             by_hand = replace(by_hand, rules=())
         return _overrides_dashboard(host.approved, wanted, by_hand, login)
 
-    def build_register_annotations(self, builder: PlanBuilder) -> dict[str, AccessAnnotations]:
-        """Return the baseline that the register stores for each host after this run.
+    def build_next_baseline(self, fate: Declared) -> AccessAnnotations:
+        """Return the baseline that the register stores for a host after this run.
 
         A host keeps its old baseline until its present annotations are deployed in full. Otherwise
         the next run would not see an edit that is still waiting.
         """
-        recorded = {}
-        for name in builder.resources:
-            sources = self._list_sources(name)
-            if sources and not self._is_waiting(name, builder):
-                recorded[name] = self._build_deployed_record(name, sources)
-            else:
-                recorded[name] = self._build_waiting_record(name, builder)
-        return recorded
+        name = fate.resource.host
+        sources = self._list_sources(name)
+        if sources and not self._is_waiting(name, fate):
+            return self._build_deployed_record(name, sources)
+        return self._build_waiting_record(name, fate)
 
     def _build_deployed_record(self, name: str, sources: Sequence[Ingress]) -> AccessAnnotations:
         """Return a host's present annotations, with notes on roles and users that are unknown."""
@@ -361,7 +361,7 @@ class ExplicitEdits:
                 record[key] = {**record[key], **notes}
         return record
 
-    def _build_waiting_record(self, name: str, builder: PlanBuilder) -> AccessAnnotations:
+    def _build_waiting_record(self, name: str, fate: Declared) -> AccessAnnotations:
         """Return the old baseline of a host whose annotations are not deployed in full.
 
         Even such a host loses the access that its sources stop granting. Notes in the result say
@@ -376,8 +376,7 @@ class ExplicitEdits:
         present = access_annotations.summarise(
             self._sources_by_hash[key] for key in baseline if key in self._sources_by_hash
         )
-        withheld = builder.withheld.get(name)
-        deployed = withheld.approved if withheld else builder.resources[name].spec.policy
+        deployed = fate.approved if isinstance(fate, Blocked) else fate.resource.spec.policy
         record = rollbacks.note_revocations(baseline, present, host.entry.declared, deployed)
         # If pic refuses a whole run, it assumes a mistake such as a wrong setting. So the hosts
         # that such a run would remove are not noted as having lost their sources.
@@ -391,10 +390,10 @@ class ExplicitEdits:
         sources = (*self._sources.values(), *self._gateways.values())
         return {hash_source(source.about): source for source in sources}
 
-    def _is_waiting(self, name: str, builder: PlanBuilder) -> bool:
+    def _is_waiting(self, name: str, fate: Declared) -> bool:
         """Say whether the sources of a host ask for visitors whom this run does not let in."""
         planned = self._hosts.planned[name]
-        declared = builder.resources[name]
+        declared = fate.resource
         if declared is planned and not planned.kept:
             return False
         host = self._hosts.find_with_history(planned)
@@ -403,10 +402,9 @@ class ExplicitEdits:
         live = host.current if host else None
         requested = self._desired.requested_access.get(planned.key) if planned.kept else None
         asked = requested.policy if requested else planned.spec.policy
-        withheld = builder.withheld.get(name)
-        deployed = (
-            withheld.approved if withheld else effective_access.compute_policy_after(declared, live)
-        )
+        deployed = effective_access.compute_policy_after(declared, live)
+        if isinstance(fate, Blocked):
+            deployed = fate.approved
         wanted = asked.with_unmanaged_from(effective_access.compute_surviving_policy(planned, live))
         return bool(find_widenings(deployed, wanted))
 

@@ -13,24 +13,19 @@ message about that removal names the settings that an approval would lose.
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 
-from pic.model import serialise
-from pic.model.plan import LiveResource
-from pic.model.register import GoneBy, HostEntry
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
 from pic.planning.guard.findings.planned_moves import find_host_move
 from pic.planning.guard.findings.verdicts import Verdicts
 from pic.planning.guard.kinds import REMOVALS, GuardedChange, HandMadeLoss, collect_subject_ids
-from pic.planning.guard.rules.holds import Hold, PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
 from pic.planning.ownership import hand_made
-from pic.planning.ownership.inventory import make_live_form
-from pic.planning.ownership.next_register import with_protection_by_others
+from pic.planning.ownership.live_entries import with_protection_by_others
 from pic.planning.ownership.plan_request import PlanRequest
 
 
@@ -193,54 +188,3 @@ def _is_replaced(host: HostSubject) -> bool:
     if host.live is None or host.planned is None:
         return False
     return effective_access.is_replaced(host.planned, host.live)
-
-
-def close_hosts(
-    builder: PlanBuilder,
-    request: PlanRequest,
-    hosts: HostSubjects,
-    held: Collection[GuardedChange],
-    verdicts: Verdicts,
-) -> None:
-    """Block the hosts whose deletion is held, and the closed ones that no source can open.
-
-    If pic refuses the run as a whole (`protects_only`), only hosts that are closed already stay so.
-    """
-    to_close: dict[str, HostSubject] = {}
-    for name in hosts.closed:
-        declared = builder.resources.get(name)
-        host = hosts.find_live(name)
-        if host and declared and declared.kept:
-            to_close[name] = host
-    if not request.protects_only:
-        for change in held:
-            if isinstance(change, kinds.ClosingDeletion):
-                to_close[change.subject.id] = change.subject
-    for name, host in to_close.items():
-        if host.live:
-            builder.set_host(name, _make_blocking_hold(host.live))
-            builder.closed[name] = _make_closed_entry(host, request.memory.now, verdicts)
-
-
-def _make_blocking_hold(live: LiveResource) -> Hold:
-    """Return a host with a block, and otherwise exactly as it is, even if others have edited it."""
-    kept = replace(make_live_form(live), keeps_rename=True)
-    if live.port:
-        # Pangolin cannot block a port.
-        return Hold(replace(kept, spec=replace(kept.spec, enabled=False)))
-    return Hold(kept.with_block())
-
-
-def _make_closed_entry(host: HostSubject, now: str, verdicts: Verdicts) -> HostEntry:
-    """Return a closed host's register entry: the one that it had, with the time of its closing."""
-    # The entry records the protection from the dashboard, in case someone deletes the resource
-    # there. It records a block from outside pic as pic's own, so that lifting it needs an approval.
-    entry = replace(host.entry, block_access=host.approved.blocked)
-    entry = with_protection_by_others(entry, host.approved)
-    entry = replace(entry, gone="", spec_hash=serialise.UNSETTLED, reopened=False)
-    if entry.closed:
-        return entry
-    # A host that only turns private does not count towards the limit on removals.
-    is_exempt = host.planned is not None or verdicts.is_exempt(host)
-    # Only removals by `GoneBy.PIC` count towards that limit.
-    return replace(entry, closed=now, gone_by=GoneBy.OWNER if is_exempt else GoneBy.PIC)

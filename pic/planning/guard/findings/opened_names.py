@@ -11,12 +11,17 @@ created, or have lost its protection, while it was blocked. So pic notes such ho
 the ConfigMaps with an entry for each host.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pic.model.access_control.policy import AccessPolicy
+from pic.model.decisions import (
+    Blocked,
+    Declared,
+)
+from pic.model.plan import Resource
 from pic.model.register import Barrier
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
@@ -24,8 +29,7 @@ from pic.planning.guard.auto_approval.objections import (
     PlainObjection,
 )
 from pic.planning.guard.findings.openness import Openness, measure_openness
-from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
-from pic.planning.guard.rules.holds import PlanBuilder
+from pic.planning.guard.kinds import GuardedChange
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
@@ -89,48 +93,41 @@ class OpenedNames:
         self.first_names = self._second_names.first_names
         return (bypass.host, bypass.barrier) if bypass else None
 
-    def collect_lasting_bypasses(
-        self, held: Sequence[GuardedChange], builder: PlanBuilder
-    ) -> Mapping[str, tuple[str, Barrier]]:
-        """Return the host and the protection that each waiting second name would bypass.
+    def find_lasting_bypass(
+        self, resource: Resource, held: Sequence[GuardedChange]
+    ) -> tuple[str, Barrier] | None:
+        """Return the host and the protection that a waiting second name would bypass; else None.
 
         The register stores the result, so that a second name stays held even after the protected
         host is removed.
         """
-        widened = collect_subject_ids(change for change in held if change.ignores_limit)
-        bypasses = {}
-        for name, resource in builder.resources.items():
-            # This host has a login from the dashboard itself (`unmanaged`). The entry of a second
-            # name can have the other host's login in that same field, so after a rename pic would
-            # confuse the two.
-            if resource.unmanaged.has_login:
-                continue
-            entry = self._request.memory.register.hosts.get(name)
-            bypass = self._find_bypass(name) if name in widened else None
-            # If pic has only failed to read the other host's rules, the next run may succeed. So
-            # that reason is not stored.
-            if bypass and Barrier.UNREAD_RULES not in bypass:
-                bypasses[name] = bypass
-            elif resource.kept and entry and entry.second_name_of:
-                bypasses[name] = entry.second_name_of, entry.bypassed
-        return bypasses
+        # This host has a login from the dashboard itself (`unmanaged`). The entry of a second name
+        # can have the other host's login in that same field, so after a rename pic would confuse
+        # the two.
+        if resource.unmanaged.has_login:
+            return None
+        is_widened = any(change.ignores_limit for change in held)
+        bypass = self._find_bypass(resource.host) if is_widened else None
+        # If pic has only failed to read the other host's rules, the next run may succeed. So that
+        # reason is not stored.
+        if bypass and Barrier.UNREAD_RULES not in bypass:
+            return bypass
+        entry = self._request.memory.register.hosts.get(resource.host)
+        if resource.kept and entry and entry.second_name_of:
+            return entry.second_name_of, entry.bypassed
+        return None
 
-    def find_opened_behind_blocks(self, builder: PlanBuilder) -> set[str]:
-        """Return the blocked hosts that, once unblocked, would be more open than before."""
-        opened = set()
-        for name, resource in builder.resources.items():
-            if not (self._has_dashboard and resource.spec.http.block_access):
-                continue
-            host = self._hosts.find_live(name) or self._hosts.find_with_history(resource)
-            policy = effective_access.compute_policy_after(resource, host.current if host else None)
-            if withheld := builder.withheld.get(name):
-                policy = withheld.approved
-            before = Openness.NONE
-            if host and host.current:
-                before = _measure_approved_openness(host)
-            if policy.blocked and _measure_unblocked_openness(policy) > before:
-                opened.add(name)
-        return opened
+    def is_opened_behind_block(self, fate: Declared) -> bool:
+        """Say whether a host is blocked and, once unblocked, would be more open than before."""
+        resource = fate.resource
+        if not (self._has_dashboard and resource.spec.http.block_access):
+            return False
+        host = self._hosts.find_live(resource.host) or self._hosts.find_with_history(resource)
+        policy = effective_access.compute_policy_after(resource, host.current if host else None)
+        if isinstance(fate, Blocked):
+            policy = fate.approved
+        before = _measure_approved_openness(host) if host and host.current else Openness.NONE
+        return policy.blocked and _measure_unblocked_openness(policy) > before
 
 
 def _measure_approved_openness(host: HostSubject) -> Openness:

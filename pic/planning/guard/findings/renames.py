@@ -33,8 +33,8 @@ from pic.planning.guard.findings.second_names import Bypass, SecondNames
 from pic.planning.hosts import effective_access, reached
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.live_entries import with_protection_by_others
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.next_register import with_protection_by_others
 from pic.planning.ownership.plan_request import PlanRequest
 
 

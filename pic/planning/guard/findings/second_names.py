@@ -33,7 +33,7 @@ from pic.planning.guard.auto_approval.access_annotations import SSO
 from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
 from pic.planning.ownership import hand_made, moves
-from pic.planning.ownership.next_register import make_entry_from_live
+from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.planning.ownership.owner_kinds import USABLE
 from pic.planning.ownership.plan_request import PlanRequest
 

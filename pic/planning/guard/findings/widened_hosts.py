@@ -16,7 +16,6 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from pic.core import wording
-from pic.core.remedies import Deploy
 from pic.model.access_control.coverage import misses_login
 from pic.model.access_control.policy import (
     LOGINS,
@@ -30,22 +29,20 @@ from pic.model.access_control.widening import (
     find_widenings_to_approve,
     restrict_policy,
 )
-from pic.model.ingress import UNLISTED, Ingress, Key
+from pic.model.ingress import UNLISTED
 from pic.model.names import GATEWAY
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Reason
 from pic.model.plan import Resource
-from pic.model.resource_types import KIND
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
 from pic.planning.guard.kinds import GuardedChange
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
-from pic.planning.hosts import effective_access, protections
+from pic.planning.hosts import effective_access
 from pic.planning.hosts.cut_lists import is_return
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons
 from pic.planning.ownership.plan_request import PlanRequest
-from pic.planning.sources import annotations
 from pic.planning.sources.selection import find_controller
 
 
@@ -193,42 +190,6 @@ def _make_changes(
         yield kinds.WiderAccess(subject=host, access=access, widenings=found.others, parts=parts)
 
 
-def find_default_login_hosts(
-    request: PlanRequest, planned: Mapping[str, Resource], declared: Collection[str]
-) -> set[str]:
-    """Return the declared hosts whose login, if they have one, came from `pic:defaultLogin`."""
-    entries = request.memory.register.hosts
-    is_on = request.settings.default_login
-    had_default_login = {
-        host for host in declared if host in entries and entries[host].login_by_default
-    }
-    if not (is_on or had_default_login):
-        return set()
-    ingresses = request.snapshot.index_sources()
-
-    def has_default_login(host: str) -> bool:
-        resource = planned.get(host)
-        if resource is None or resource.kept or not resource.spec.http.sso:
-            # Its sources did not decide this login, so the login still has its earlier cause.
-            return host in had_default_login
-        return is_on and _lacks_login_annotations(resource, ingresses)
-
-    return set(filter(has_default_login, declared))
-
-
-def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress]) -> bool:
-    """Say whether all sources of a host are Ingresses without an annotation for a login.
-
-    Those annotations are `sso` and those that imply it.
-    """
-    keys = {f"{annotations.PREFIX}{name}" for name in (change_reasons.SSO, *annotations.IMPLY_SSO)}
-    sources = [ingresses.get(owner.about.key) for owner in resource.owners]
-    # An HTTPRoute (`source.route`) does not count, since it may inherit a login from its Gateway.
-    return bool(sources) and all(
-        source and not source.route and keys.isdisjoint(source.annotations) for source in sources
-    )
-
-
 def report_auto_approved(
     approved: Sequence[GuardedChange], declared: Mapping[str, Resource], notices: NoticeLog
 ) -> None:
@@ -254,29 +215,3 @@ def _list_deployed_widenings(
             after = effective_access.compute_policy_after(declared[name], host.current)
             if found := find_widenings_to_approve(host.approved, after):
                 yield host, found
-
-
-def drop_unsupported_protection(
-    request: PlanRequest, resources: Mapping[str, Resource], notices: NoticeLog
-) -> dict[str, Resource]:
-    """Return the resources, each without its login and block if the CRD has no such fields.
-
-    Each host that loses a login or a block gets a notice. A hold would not help, because the API
-    server drops those fields. The register remembers them, so they come back with the CRD.
-    """
-    if request.snapshot.schema.protection:
-        return dict(resources)
-    supported = {}
-    for host, resource in resources.items():
-        entry = request.memory.find_entry(host)
-        if entry and entry.namespace == resource.namespace and (entry.sso or entry.block_access):
-            message = (
-                f"{host} has lost its {protections.describe_policy(entry.declared)},"
-                " because the CRD has no sso and no blockAccess any more."
-                f" Restore the CRD and {wording.advise(Deploy())}, or remove the host"
-            )
-            about = resource.owners[0].about if resource.owners else Ref(KIND, *resource.key)
-            notices.put(Notice(Reason.PROTECTION_UNSUPPORTED, about, message, host))
-        http = replace(resource.spec.http, sso=None, block_access=None)
-        supported[host] = replace(resource, spec=replace(resource.spec, http=http))
-    return supported

@@ -6,7 +6,9 @@ change no decision, and not the digest, which is the hash with which the user ap
 
 from dataclasses import dataclass
 
-from pic.planning.ownership.next_register import WithheldFor
+from pic.model.decisions import (
+    Fate,
+)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -16,7 +18,7 @@ class HoldCircumstances:
     Attributes:
         is_declared: Whether the run declares the host or record to Pulumi, so that it exists after
             the run.
-        withheld_for: Why the host is blocked or unpublished meanwhile; None if it is neither.
+        fate: What becomes of the host; None for a DNS record.
         needs_joint_approval: Whether the user has given the change's digest, but the change cannot
             be deployed without another held change of the host.
         ends_in_list_block: Whether pic would block the host after an approval, because its new
@@ -34,7 +36,7 @@ class HoldCircumstances:
     """
 
     is_declared: bool
-    withheld_for: WithheldFor | None
+    fate: Fate | None
     needs_joint_approval: bool
     ends_in_list_block: bool
     admits_nobody: bool

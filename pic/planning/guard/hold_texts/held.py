@@ -10,8 +10,18 @@ pull request that cannot tell whether the deployment will hold the change.
 
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import assert_never
 
 from pic.core import wording
+from pic.model.decisions import (
+    Absent,
+    Blocked,
+    Closed,
+    Exposed,
+    Unpublished,
+    Untouched,
+    Waiting,
+)
 from pic.model.notices import Held, Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.planning import block_texts
@@ -24,16 +34,7 @@ from pic.planning.guard.hold_texts.compared_cells import format_member_lists, fo
 from pic.planning.guard.kinds import ExposedBy, GuardedChange
 from pic.planning.guard.subjects import RecordSubject
 from pic.planning.hosts.protections import is_public
-from pic.planning.ownership.next_register import WithheldFor
 
-_WITHHELD_FOR = {
-    WithheldFor.UNWRITABLE_PROTECTION: "pic cannot keep the old protection",
-    WithheldFor.HELD_PROTECTION: "Without this change everyone would get in",
-    WithheldFor.MISSING_LOGIN: "There is no login to keep",
-    WithheldFor.UNSEEN_LOGIN: (
-        "pic cannot see the login from the dashboard, and assumes that there is none"
-    ),
-}
 # `pic:autoApprove` looks only at edited annotations that let more visitors in, and gives a specific
 # reason (an objection) if it declines one. For any other change, the message names its kind.
 _NEVER_AUTO_APPROVED = {
@@ -75,7 +76,7 @@ def make_held(
             digest=digest,
             together_with=together_with,
             meanwhile=text.meanwhile or "",
-            is_withheld=_find_cause_to_withhold(change, circumstances) is not None,
+            is_withheld=bool(_find_reason_to_block(change, circumstances)),
             opens=_opens_host(change),
             member_lists=format_member_lists(change),
             ends_as_public=_ends_as_public(change),
@@ -140,12 +141,12 @@ def describe_hold(
         sentences.append(
             "Its digest counts only together with those of the host's other held changes"
         )
-    if cause := _find_cause_to_withhold(change, circumstances):
+    if reason := _find_reason_to_block(change, circumstances):
         state = "is not published"
-        if circumstances.is_declared:
+        if isinstance(circumstances.fate, Blocked):
             state = block_texts.describe_block(is_deployed=is_deployed)
         condition = "until you approve" if is_certain else "if pic holds the change"
-        sentences.append(f"{_WITHHELD_FOR[cause]}, so the host {state} {condition}")
+        sentences.append(f"{reason}, so the host {state} {condition}")
     if circumstances.ends_in_list_block:
         sentences.append(
             "With the new access, strangers would pass an address allow list of the proxy, so pic"
@@ -162,16 +163,18 @@ def describe_hold(
     return replace(text, reason=". ".join(sentences), meanwhile=meanwhile)
 
 
-def _find_cause_to_withhold(
-    change: GuardedChange, circumstances: HoldCircumstances
-) -> WithheldFor | None:
-    """Return why the host is blocked or unpublished meanwhile, if the reason has to say so."""
+def _find_reason_to_block(change: GuardedChange, circumstances: HoldCircumstances) -> str:
+    """Return why the host is blocked or unpublished until the approval, if the text must say so."""
     # The texts for these kinds of change already say what state the host is in.
     if isinstance(change, kinds.ClosingDeletion | kinds.ExposedRoutes):
-        return None
-    if circumstances.withheld_for is WithheldFor.OTHER_CAUSE:
-        return None
-    return circumstances.withheld_for
+        return ""
+    match fate := circumstances.fate:
+        case Blocked() | Unpublished():
+            return fate.reason
+        case Exposed() | Waiting() | Closed() | Absent() | Untouched() | None:
+            return ""
+        case _:
+            assert_never(fate)
 
 
 def _list_advice(change: GuardedChange, circumstances: HoldCircumstances) -> Iterator[str]:
@@ -210,7 +213,7 @@ def _describe_meanwhile(
         return text.meanwhile
     if circumstances.admits_nobody:
         return "gets rules that admit nobody"
-    if circumstances.is_declared and circumstances.withheld_for is WithheldFor.OTHER_CAUSE:
+    if isinstance(circumstances.fate, Blocked) and not circumstances.fate.reason:
         return block_texts.describe_kept_block(is_deployed=is_deployed)
     if circumstances.is_declared or not kinds.is_given_up(change):
         return text.meanwhile

@@ -9,20 +9,19 @@ that, and names docs.example.com.
 A *source* is the Ingress or route that asks for a host.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from pic.model.notices import Ref
 from pic.planning.desired import Desired
-from pic.planning.guard.rules.holds import PlanBuilder
 from pic.planning.guard.subjects import Subject
 from pic.planning.ownership.plan_request import PlanRequest
 
 
 def find_new_names(
-    closed: Sequence[Subject], request: PlanRequest, desired: Desired, builder: PlanBuilder
+    closed: Sequence[Subject], request: PlanRequest, desired: Desired, declared: Collection[str]
 ) -> dict[str, tuple[str, ...]]:
     """Return the names to which each closed host may have been renamed, by host."""
-    waiting = _find_waiting_names(request, desired, builder)
+    waiting = _find_waiting_names(request, desired, declared)
     new_names = {}
     closed_sources = set(map(_find_source, closed))
     for host in closed:
@@ -36,7 +35,7 @@ def find_new_names(
 
 
 def _find_waiting_names(
-    request: PlanRequest, desired: Desired, builder: PlanBuilder
+    request: PlanRequest, desired: Desired, declared: Collection[str]
 ) -> list[tuple[str, Ref]]:
     """Return each new host that waits for an approval or for a required login, with a source."""
     asked = [(host, asking.source) for host, asking in desired.protection_requests.items()]
@@ -44,7 +43,7 @@ def _find_waiting_names(
         owners = [owner.about for owner in resource.owners]
         sources = desired.behind_proxy.get(resource.host, owners)
         asked.extend((resource.host, source) for source in sources)
-    taken = {*builder.resources, *desired.conflicts, *(live.host for live in request.snapshot.live)}
+    taken = {*declared, *desired.conflicts, *(live.host for live in request.snapshot.live)}
     return [(host, source) for host, source in asked if host not in taken]
 
 

@@ -14,56 +14,53 @@ from dataclasses import replace
 
 from pic.model.access_control.policy import Part, refuses_everyone
 from pic.model.access_control.rule_lists import Rules
+from pic.model.decisions import (
+    Blocked,
+    Waiting,
+)
 from pic.model.plan import LiveResource, Resource
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
 from pic.planning.guard.kinds import GuardedChange
-from pic.planning.guard.rules.holds import Hold, PlanBuilder
-from pic.planning.guard.subject_indexes import HostSubjects
+from pic.planning.guard.rules.cases import HostCase
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
 
 
-def keep_whole_lists(
-    builder: PlanBuilder, hosts: HostSubjects, desired: Desired, held_hosts: set[str]
-) -> None:
-    """Declare the live rules of each waiting host that the dashboard has only made stricter.
+def keep_whole_list(
+    case: HostCase, fate: Waiting | Blocked
+) -> tuple[Waiting | Blocked, Rules | None]:
+    """Declare the live rules of a host if the dashboard has only made them stricter.
 
-    A host waits if it has a held change, or is `kept` as it is, for example because its Ingress has
-    an error. pic's own rules go into `displaced_rules`, so that later runs still know them.
+    The second result then has pic's own rules, so that later runs still know them.
     """
-    for name, resource in list(builder.resources.items()):
-        if not (resource.spec.access.rules and (resource.kept or name in held_hosts)):
-            continue
-        host = hosts.find_live(name)
-        if host and host.live and _keeps_live_rules(host, host.live, resource, desired):
-            _declare_rules(builder, name, host.live.policy.rules)
-            builder.displaced_rules[name] = host.entry.own_rules or ()
+    host = case.live_subject
+    if not (fate.resource.spec.access.rules and host and host.live):
+        return fate, None
+    if not _keeps_live_rules(host, host.live, fate.resource, case.run.desired):
+        return fate, None
+    return _with_rules(fate, host.live.policy.rules), host.entry.own_rules or ()
 
 
-def review_narrowed_hosts(builder: PlanBuilder, hosts: HostSubjects) -> None:
-    """Stop keeping a dashboard's list where the run's new restrictions conflict with it.
+def review_narrowed_host(
+    fate: Waiting | Blocked, live: LiveResource, own_rules: Rules
+) -> tuple[Waiting | Blocked, Rules | None]:
+    """Stop keeping the dashboard's list where the run's new restrictions conflict with it.
 
-    After `keep_whole_lists`, the run narrows each waiting host: it deploys the edits that only keep
-    visitors out. If that has replaced the list, the replacement stays. If it has given the host its
-    first login, an `allow` from the dashboard could skip that login. The host then gets pic's own
-    rules plus the dashboard's `deny` rules.
+    If they have replaced the list, the replacement stays. If they have given the host its first
+    login, an `allow` from the dashboard could skip that login. The host then gets pic's own rules
+    plus the dashboard's `deny` rules. The results are those of `keep_whole_list`.
     """
-    for name, own_rules in list(builder.displaced_rules.items()):
-        host = hosts.find_live(name)
-        if host is None or host.live is None:
-            continue
-        declared = effective_access.compute_policy_after(builder.resources[name], host.live)
-        if declared.rules != host.live.policy.rules:
-            del builder.displaced_rules[name]
-        elif effective_access.widens_rules(declared, own_rules, declared.rules):
-            del builder.displaced_rules[name]
-            _declare_rules(builder, name, effective_access.with_denials(own_rules, declared.rules))
+    declared = effective_access.compute_policy_after(fate.resource, live)
+    if declared.rules != live.policy.rules:
+        return fate, None
+    if effective_access.widens_rules(declared, own_rules, declared.rules):
+        return _with_rules(fate, effective_access.with_denials(own_rules, declared.rules)), None
+    return fate, own_rules
 
 
-def admits_nobody_meanwhile(held: GuardedChange, builder: PlanBuilder) -> bool:
+def admits_nobody_meanwhile(held: GuardedChange, declared: Resource | None) -> bool:
     """Say whether the dashboard's `deny` rules refuse everyone while a host's rules are held."""
-    declared = builder.resources.get(held.subject.id)
     if declared is None or Part.RULES not in kinds.get_held_parts(held):
         return False
     rules = declared.spec.policy.rules
@@ -87,11 +84,11 @@ def _keeps_live_rules(
     return not (requested and requested.policy.rules == declared.rules)
 
 
-def _declare_rules(builder: PlanBuilder, name: str, rules: Rules) -> None:
-    resource = builder.resources[name]
-    spec = resource.spec.with_policy(resource.spec.policy.with_part(Part.RULES, rules))
-    resource = replace(resource, spec=spec)
-    if withheld := builder.withheld.get(name):
-        approved = withheld.approved.with_part(Part.RULES, rules)
-        withheld = replace(withheld, resource=resource, approved=approved)
-    builder.set_host(name, Hold(resource, withheld))
+def _with_rules(fate: Waiting | Blocked, rules: Rules) -> Waiting | Blocked:
+    spec = fate.resource.spec
+    resource = replace(
+        fate.resource, spec=spec.with_policy(spec.policy.with_part(Part.RULES, rules))
+    )
+    if isinstance(fate, Blocked):
+        return replace(fate, resource=resource, approved=fate.approved.with_part(Part.RULES, rules))
+    return Waiting(resource)

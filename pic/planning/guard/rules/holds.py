@@ -1,198 +1,54 @@
-"""Decides what a run deploys for a host or a DNS record while a change of it awaits approval.
+"""Takes the held changes, which await an approval, out of a host.
 
-Such a change is *held*. Pulumi deletes every host that a run does not declare, so pic cannot just
-skip the host. It declares the host without the held change instead. A held move keeps the
-namespace, a held retarget keeps the backends, and a held *widening*, a change that may let in
-someone new, keeps the protection. `hosts.narrowing` then takes away the access that the host's
-sources (its Ingresses or routes) no longer grant.
+Pulumi deletes every host that a run does not declare, so pic cannot just skip the host. A held move
+keeps the namespace, a held retarget keeps the backends, and a held *widening*, a change that may
+let in someone new, keeps the protection.
 
 Sometimes pic cannot write the protection that was last approved, such as a password whose Secret no
-source names any more. That is no error. The host is then *withheld*: it is blocked or, if it has no
-live resource (one that exists in Pangolin), is not published. The register, the ConfigMaps with an
-entry for each host, still remembers the approved protection for later runs.
+source names any more. That is no error. The host is then blocked, or not published.
 """
 
-from collections.abc import Collection, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Sequence
+from dataclasses import replace
 
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import AccessPolicy, Part
-from pic.model.access_control.rule_lists import Rules
 from pic.model.access_control.widening import (
     find_widenings,
     find_widenings_to_approve,
     restrict_policy,
 )
-from pic.model.notices import Reason, Verdict
-from pic.model.plan import LiveResource, Record, Resource
-from pic.model.register import HostEntry
-from pic.planning import block_texts
+from pic.model.decisions import (
+    Absent,
+    Blocked,
+    Fate,
+    Unpublished,
+    Waiting,
+    make_planned_fate,
+)
+from pic.model.notices import Verdict
+from pic.model.plan import LiveResource, Resource
 from pic.planning.guard import kinds
 from pic.planning.guard.approval.hashed_values import list_proxy_tokens
 from pic.planning.guard.kinds import REMOVALS, GuardedChange
-from pic.planning.guard.subject_indexes import HostSubjects
-from pic.planning.guard.subjects import HostSubject, RecordSubject
+from pic.planning.guard.rules.cases import HostCase
+from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access, private
-from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import make_live_form
-from pic.planning.ownership.next_register import Withheld
+
+UNWRITABLE = "pic cannot keep the old protection"
 
 
-@dataclass(frozen=True, slots=True)
-class Hold:
-    """The form in which a run declares one host, and the form that the register remembers.
-
-    Attributes:
-        resource: The resource to declare; None to declare nothing.
-        withheld: The form that the register remembers instead; None if it remembers `resource`.
-    """
-
-    resource: Resource | None
-    withheld: Withheld | None = None
-
-    @property
-    def remembered_resource(self) -> Resource | None:
-        """The resource from which the host's entry in the register is made; None for no entry."""
-        return self.withheld.resource if self.withheld else self.resource
+def undo_held_changes(case: HostCase) -> Fate:
+    """Return the first fate of a host: as it is planned, without its held changes."""
+    if case.held:
+        return make_hold(case.held)
+    return make_planned_fate(case.run.hosts.planned.get(case.name))
 
 
-@dataclass
-class PlanBuilder:
-    """The hosts and DNS records that a run declares, while the guard is still changing them.
-
-    Attributes:
-        resources: The resources to declare, by host.
-        records: The DNS records to declare, by id.
-        withheld: The form in which the register has to remember each withheld host, by host.
-        untouched: The hosts and records whose entry in the register stays exactly as it is.
-        closed: The entry of each host that is blocked in place of being deleted.
-        displaced_rules: pic's own rules for each host that keeps the rules from Pangolin's
-            dashboard in their place (`dashboard_rules`).
-    """
-
-    resources: dict[str, Resource]
-    records: dict[str, Record]
-    withheld: dict[str, Withheld] = field(default_factory=dict)
-    untouched: set[str] = field(default_factory=set)
-    closed: dict[str, HostEntry] = field(default_factory=dict)
-    displaced_rules: dict[str, Rules] = field(default_factory=dict)
-
-    def set_host(self, host: str, outcome: Hold) -> None:
-        """Set the resource that the run declares for a host, and whether the host is withheld."""
-        self.resources.pop(host, None)
-        self.withheld.pop(host, None)
-        if outcome.resource:
-            self.resources[host] = outcome.resource
-        if outcome.withheld:
-            self.withheld[host] = outcome.withheld
-
-    def block_host(self, host: HostSubject | None, name: str, access: AccessPolicy) -> None:
-        """Block a declared host, and count it as withheld.
-
-        The register remembers `access`, and not this block. So the block ends with its cause, and
-        lifting it needs no approval.
-
-        Args:
-            host: The host's live form and register entry; None if it has neither.
-            name: The host name.
-            access: Whom Pangolin would let in without this block.
-        """
-        blocked = self.resources[name].with_block()
-        # While its move is held, a host is declared as it is live, so `access` may include the
-        # block that the last run has set here. The register must remember a block only if it is
-        # approved, or if the host's sources ask for it.
-        if host and host.planned:
-            is_asked_for = host.approved.blocked or host.planned.spec.policy.blocked
-            access = replace(access, blocked=access.blocked and is_asked_for)
-        self.set_host(name, Hold(blocked, Withheld(blocked, access)))
-
-    def hold_changes(self, held_changes: Sequence[GuardedChange]) -> None:
-        """Undo the held changes, so that the run does not deploy them."""
-        by_host: dict[str, list[GuardedChange]] = {}
-        # If only another namespace still asks for a DNS record, the record can have two held
-        # changes. Holding the move drops the record, and holding the removal puts it back. So such
-        # moves must come first.
-        for change in sorted(held_changes, key=lambda change: not kinds.is_given_up(change)):
-            if isinstance(change.subject, HostSubject):
-                by_host.setdefault(change.subject.id, []).append(change)
-            else:
-                self._hold_record(change, change.subject)
-        for host, changes in by_host.items():
-            self.set_host(host, make_hold(changes))
-
-    def _hold_record(self, change: GuardedChange, subject: RecordSubject) -> None:
-        """Declare a DNS record with its live address; drop it if it is not live or given up.
-
-        A record is given up if its owner no longer asks for it, and only another namespace does.
-        """
-        if subject.live is None or kinds.is_given_up(change):
-            self.records.pop(subject.id, None)
-            return
-        # The planned sources stay the owners only if nothing but the address would change. If the
-        # record would also move, they are in the new namespace.
-        keeps_owners = change.verdict is Verdict.RETARGETED and not subject.has_planned_move
-        owners = self.records[subject.id].owners if keeps_owners else ()
-        self.records[subject.id] = Record(subject.live.host, subject.live.ip, owners, kept=True)
-
-    def keep_cut_lists(self, hosts: HostSubjects, held_hosts: Collection[str]) -> None:
-        """Note on each waiting host what an administrator has taken off it, for the register."""
-        for name, resource in self.resources.items():
-            host = hosts.find_live(name) if resource.kept or name in held_hosts else None
-            if host is None or (cut_lists := host.cut_lists) == NO_ACCESS:
-                continue
-            self.resources[name] = replace(resource, cut_lists=cut_lists)
-            if withheld := self.withheld.get(name):
-                remembered = replace(withheld.resource, cut_lists=cut_lists)
-                self.withheld[name] = replace(withheld, resource=remembered)
-
-    def block_unfinished_moves(self, hosts: HostSubjects, notices: NoticeLog) -> None:
-        """Block each host that an interrupted move to another namespace has left unsafe.
-
-        This concerns the `kept` hosts, which the run declares as they are instead of finishing the
-        move. Such a host may have the backend of one namespace and the password of the other. It is
-        blocked if it has a credential (a password, a PIN or basic authentication), or still leads
-        to the old backend.
-        """
-        kept_hosts = [
-            resource for resource in self.resources.values() if resource.kept and not resource.port
-        ]
-        for resource in kept_hosts:
-            host = hosts.find_live(resource.host)
-            if host is None or not host.is_moving:
-                continue
-            # These are its credentials, and those that the interrupted write was to remove.
-            credentials = {*resource.spec.access.credentials, *host.credentials_to_clear}
-            if credentials or host.has_former_backend:
-                self.set_host(
-                    host.id, _make_block_without_credentials(resource, host, sorted(credentials))
-                )
-                cause = (
-                    f"its move to namespace {host.owners[0]} was interrupted."
-                    " pic finishes the move once the host has no other problem"
-                )
-                problem = block_texts.make_block_problem(Reason.HOST_FAILED, host.id, cause)
-                notices.put(problem.to_notice(host.about))
-
-
-def _make_block_without_credentials(
-    resource: Resource, host: HostSubject, credentials: Sequence[str]
-) -> Hold:
-    """Return a host as withheld: blocked, and with the named credentials removed.
-
-    After an interrupted move, nobody knows which namespace has set those credentials.
-    """
-    policy = replace(resource.spec.policy, blocked=True)
-    for credential in credentials:
-        # Should someone lift the block, visitors still meet a login.
-        policy = replace(policy.with_part(Part(credential), None), sso=True)
-    blocked = replace(resource, spec=resource.spec.with_policy(policy))
-    # The run declares the blocked host, while the register remembers the approved access.
-    return Hold(blocked, Withheld(blocked, host.approved))
-
-
-def make_hold(changes: Sequence[GuardedChange]) -> Hold:
-    """Return the form in which the run declares one host, given all its held changes.
+def make_hold(changes: Sequence[GuardedChange]) -> Fate:
+    """Return the fate of one host, given all its held changes.
 
     If a removal or a move is held, the host stays as it is live. Nothing is declared for:
 
@@ -213,12 +69,12 @@ def make_hold(changes: Sequence[GuardedChange]) -> Hold:
     host = next(iter(by_verdict.values()))
     resource = host.planned
     if resource is None or Verdict.SHADOWING in by_verdict:
-        return Hold(None)
+        return Absent()
     if any(
         kinds.is_given_up(change) or isinstance(change, kinds.ResourceTakeOver)
         for change in changes
     ):
-        return Hold(None)
+        return Absent()
     # If any held change is about more than access, the host's move cannot go ahead.
     if host.is_moved_by(resource) and not _concern_only_access(changes):
         return make_live_form_hold(host)
@@ -232,7 +88,7 @@ def _concern_only_access(changes: Sequence[GuardedChange]) -> bool:
 
 def _make_partial_hold(
     resource: Resource, host: HostSubject, changes: Sequence[GuardedChange]
-) -> Hold:
+) -> Fate:
     """Return a planned host without its held widenings, and with its live backends if needed.
 
     The live backends stay if any held change is about more than access. If the hold needs the
@@ -269,10 +125,10 @@ def _make_partial_hold(
     ):
         # A new resource would get a copy of the protection that others had set. pic would count the
         # copy as its own, and the settings may let pic remove that without an approval.
-        return Hold(None, Withheld(resource, allowed))
+        return Unpublished(resource, allowed, UNWRITABLE)
     if not _concern_only_access(changes):
         if host.live is None:
-            return Hold(None)
+            return Absent()
         resource = _with_live_backends(resource, host.live, is_private=wanted.private)
     return _make_widening_hold(resource, host, allowed=allowed, wanted=wanted)
 
@@ -297,13 +153,13 @@ def _compute_policy_without_credentials(
     return policy
 
 
-def make_live_form_hold(host: HostSubject) -> Hold:
+def make_live_form_hold(host: HostSubject) -> Fate:
     """Return a host in its live form, but without any edit that widens its approved access.
 
     Nothing is declared if the host is not live.
     """
     if host.live is None:
-        return Hold(None)
+        return Absent()
     resource = make_live_form(host.live)
     return _make_widening_hold(
         resource,
@@ -343,10 +199,10 @@ def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: b
 
 def _make_widening_hold(
     resource: Resource, host: HostSubject, allowed: AccessPolicy, wanted: AccessPolicy
-) -> Hold:
+) -> Fate:
     """Return a host with only the parts of the wanted access that let in nobody new.
 
-    The host is withheld if pic cannot write such an access.
+    The host is blocked or unpublished if pic cannot write such an access.
 
     Args:
         resource: The resource to declare, whose access is replaced.
@@ -380,22 +236,22 @@ def _make_widening_hold(
     serves_nobody = live is None or live.is_bare
     opens_from_memory = serves_nobody and bool(find_widenings(wanted, in_force))
     if can_be_written and not ends_itself and not opens_from_memory:
-        return Hold(declared)
-    # pic cannot write an access that is as narrow as the allowed one, so it withholds the host.
+        return Waiting(declared)
+    # pic cannot write an access that is as narrow as the allowed one.
     if policy.emails == ():
         # The register cannot store a whitelist that is on but empty, so it gets the allowed one.
         policy = policy.with_part(Part.EMAILS, allowed.emails)
     # Only a resource in Pangolin that pic updates in place is blocked. Any other host is not
     # published.
     if live is None or not effective_access.is_updated_in_place(declared, live):
-        return Hold(None, Withheld(resource, replace(allowed, managed=policy.managed)))
+        return Unpublished(resource, replace(allowed, managed=policy.managed), UNWRITABLE)
     # Should someone lift the block, visitors of a host that had a login still meet one.
     needs_login = allowed.has_login and not in_force.has_login
     http = replace(spec.http, block_access=True, sso=spec.http.sso or needs_login)
     # A resource without backends gets none, so the next run still knows that it has served nobody.
     backends = () if live.is_bare else spec.targets
     blocked = replace(declared, spec=replace(spec, http=http, targets=backends))
-    return Hold(blocked, Withheld(blocked, replace(policy, private=in_force.private)))
+    return Blocked(blocked, replace(policy, private=in_force.private), UNWRITABLE)
 
 
 def _without_unwritable_credentials(

@@ -1,9 +1,4 @@
-"""Lets Ingresses, routes and Gateways restrict a host whose other changes are not deployed.
-
-A deployed (*live*) host is *kept* as it is if its Ingress is broken, and a risky change of it is
-*held* until a user approves. Its owner must still be able to lock someone out meanwhile. This
-module finds the *sources* (Ingresses and routes) and the Gateways whose annotations count for that.
-`hosts.narrowing` then *narrows* the host: it takes away the access that they no longer grant.
+"""Finds the Ingresses, routes and Gateways that may restrict a host whose edit is not deployed.
 
 A source counts even if it no longer gets the host, for example because it has lost its class, or
 because `pic:hostPolicy` has dropped the host. So do the Gateways that the host was published
@@ -16,81 +11,18 @@ restrict the host. Such a source cannot add a way in of its own.
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import replace
 from functools import cached_property
 
 from pic.model import names
-from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.ingress import Ingress, Key
-from pic.model.notices import NO_STOP, Reason, Ref
-from pic.model.plan import Resource
+from pic.model.notices import Ref
 from pic.model.register import hash_source
 from pic.planning.desired import Desired, group_refusals_by_source
-from pic.planning.guard.rules.holds import PlanBuilder
-from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.written_access import list_parent_gateways
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations, selection
-
-
-def narrow_waiting_hosts(
-    builder: PlanBuilder,
-    request: PlanRequest,
-    hosts: HostSubjects,
-    desired: Desired,
-    held_hosts: Collection[str],
-) -> dict[str, str]:
-    """Narrow each live host that is kept or has a held change.
-
-    Return the hosts that the caller must block, each with the cause.
-
-    Ports are skipped, since they have no access to narrow. So are the hosts in `builder.withheld`,
-    which the guard blocks anyway.
-    """
-    protectors = Protectors(request, desired)
-    block_causes = {}
-    for name, resource in list(builder.resources.items()):
-        if not (resource.kept or name in held_hosts) or resource.port or name in builder.withheld:
-            continue
-        host = hosts.find_live(name)
-        # If pic cannot list Pangolin's private resources, a private host is kept but not declared,
-        # so there is nothing to narrow. `adopts` is false for such a host.
-        if host is None or host.live is None or host.is_moved_by(resource) or not resource.adopts:
-            continue
-        sources = protectors.find_deciding_sources(host)
-        protecting = protectors.find_protecting_sources(host) if resource.kept else []
-        # A swap of the login method waits for a person, and the old login protects meanwhile.
-        is_planned_private = bool(host.planned and host.planned.spec.access.private)
-        awaits_new_login = (
-            is_planned_private and host.live.policy.has_login and not host.live.policy.sso
-        )
-        for narrower in desired.narrowers:
-            narrowed, block_cause = narrower.narrow_host(
-                resource, host.live, sources, protecting, awaits_new_login=awaits_new_login
-            )
-            if desired.obstacles.get(name, NO_STOP).reason is Reason.REGISTER_FULL:
-                narrowed = _without_longer_lists(narrowed, resource)
-            builder.resources[name] = narrowed
-            if block_cause:
-                block_causes[name] = block_cause
-    return block_causes
-
-
-def _without_longer_lists(narrowed: Resource, kept: Resource) -> Resource:
-    """Return a narrowed host with the old version of each list that has grown longer.
-
-    The register, the ConfigMaps in which pic stores each host's access, has no room for more.
-    """
-    new = narrowed.spec.policy
-    old = kept.spec.policy
-    longer = [
-        part
-        for part in (*MEMBERS, Part.EMAILS, Part.RULES)
-        if len(str(getattr(new, part) or "")) > len(str(getattr(old, part) or ""))
-    ]
-    return replace(narrowed, spec=narrowed.spec.with_policy(new.with_parts_from(old, longer)))
 
 
 class Protectors:

@@ -1,355 +1,334 @@
-"""Blocks each host that would be public although its sources ask for protection.
+"""Blocks a host for the time being, while its access is not safe.
 
 Suppose that the Ingress of wiki.example.com names a Secret for its password, and that Secret does
-not exist yet. pic then blocks the host in Pangolin, or does not publish it if it is new. pic does
-so whenever the protection is missing, for example because an annotation is misspelt, or because a
-new list of rules is *held*. A held change is not deployed until a user approves it. A host also
-gets this block if its sources (its Ingresses or HTTPRoutes) have rules that would together refuse
-everyone, have closed each path that it serves, or have an invalid `block-access`.
-
-The code calls such a host `withheld`. The register, where pic keeps an entry for each host between
-runs, stores the access that the host would have without the block. So the block ends with its
+not exist yet. pic then blocks the host in Pangolin, or does not publish it if it is new. The
+register stores the access that the host would have without the block. So the block ends with its
 cause, and lifting it needs no approval, unlike a lasting block from `block-access`.
 
-A resource is `kept` if the run declares it as it is deployed (`live`), because its change is held
-or its source has an error.
+Each public function but `block_for_now` and `make_block` is a rule that `order` calls.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 
 from pic.model.access_control.coverage import Coverage, is_open, measure_coverage
 from pic.model.access_control.policy import OPEN, UNSEEN_LOGIN, AccessPolicy, Part
+from pic.model.decisions import (
+    Blocked,
+    Declared,
+    Exposed,
+    Fate,
+    Unpublished,
+    Waiting,
+    get_declared_resource,
+)
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Notice, Problem, Reason
 from pic.model.plan import Resource
 from pic.planning import block_texts
-from pic.planning.desired import Desired, ProtectionRequest
+from pic.planning.desired import ProtectionRequest
 from pic.planning.guard import kinds
-from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
-from pic.planning.guard.rules.holds import Hold, PlanBuilder
-from pic.planning.guard.rules.protectors import Protectors
-from pic.planning.guard.subject_indexes import HostSubjects
+from pic.planning.guard.rules.cases import GuardRun, HostCase
+from pic.planning.guard.rules.holds import UNWRITABLE
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access, invalid_blocks
 from pic.planning.hosts.protection_requests import find_request
-from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.next_register import WithheldFor
-from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import credentials, selection
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 
+_ParsedSources = Sequence[tuple[Ingress, IngressOptions]]
 
-class TemporaryBlocks:
-    """Adds the temporary blocks to the resources that a run is about to deploy.
 
-    `builder` has those resources. An earlier step has already taken the held changes out of them.
+def block_for_now(case: HostCase, fate: Fate, reason: str = "") -> Fate:
+    """Return a host as blocked, or as unpublished if Pangolin has no resource for it.
+
+    Give a `reason` if the approval of a held change would end the block. The message of that change
+    then goes on with ", so the host is blocked until you approve". A host that is blocked or absent
+    already stays as it is, and so does one whose operator has no field for a block.
     """
+    can_block = case.run.request.snapshot.schema.protection
+    if not (isinstance(fate, Exposed | Waiting) and can_block):
+        return fate
+    # Unlike `live`, this may be a resource that pic is about to take over.
+    current = case.subject.current if case.subject else None
+    access = replace(effective_access.compute_policy_after(fate.resource, current), blocked=False)
+    blocked = make_block(case, fate.resource, access, reason)
+    return blocked if current else Unpublished(blocked.resource, blocked.approved, reason)
 
-    def __init__(
-        self,
-        builder: PlanBuilder,
-        request: PlanRequest,
-        desired: Desired,
-        held: Sequence[GuardedChange],
-        notices: NoticeLog,
-    ) -> None:
-        self._builder = builder
-        self._request = request
-        self._desired = desired
-        self._notices = notices
-        self._protectors = Protectors(request, desired)
-        self._planned = {resource.host: resource for resource in desired.resources}
-        self._held_hosts = collect_subject_ids(held)
-        self._hosts_losing_login = collect_subject_ids(
-            change for change in held if Part.SSO in kinds.get_held_parts(change)
+
+def make_block(case: HostCase, resource: Resource, access: AccessPolicy, reason: str) -> Blocked:
+    """Return a resource as blocked. `access` says whom Pangolin would let in without this block."""
+    # While its move is held, a host is declared as it is live, so `access` may include the block
+    # that the last run has set here. The register must remember a block only if it is approved, or
+    # if the host's sources ask for it.
+    if (host := case.subject) and host.planned:
+        is_asked_for = host.approved.blocked or host.planned.spec.policy.blocked
+        access = replace(access, blocked=access.blocked and is_asked_for)
+    return Blocked(resource.with_block(), access, reason)
+
+
+def block_unfinished_move(case: HostCase, fate: Fate) -> Fate:
+    """Block a host that an interrupted move to another namespace has left unsafe.
+
+    If the run declares such a host as it is, it may have the backend of one namespace and the
+    password of the other. So it loses its credentials, since nobody knows who has set them.
+    """
+    host = case.live_subject
+    if not (host and isinstance(fate, Waiting | Blocked)):
+        return fate
+    resource = fate.resource
+    if resource.port or not (resource.kept and host.is_moving):
+        return fate
+    # These are its credentials, and those that the interrupted write was to remove.
+    to_remove = {*resource.spec.access.credentials, *host.credentials_to_clear}
+    if not (to_remove or host.has_former_backend):
+        return fate
+    policy = replace(resource.spec.policy, blocked=True)
+    for credential in sorted(to_remove):
+        # Should someone lift the block, visitors still meet a login.
+        policy = replace(policy.with_part(Part(credential), None), sso=True)
+    cause = (
+        f"its move to namespace {host.owners[0]} was interrupted."
+        " pic finishes the move once the host has no other problem"
+    )
+    problem = block_texts.make_block_problem(Reason.HOST_FAILED, host.id, cause)
+    case.run.notices.put(problem.to_notice(host.about))
+    blocked = replace(resource, spec=resource.spec.with_policy(policy))
+    return Blocked(blocked, host.approved, UNWRITABLE)
+
+
+def keep_login_requirement(case: HostCase, fate: Fate) -> Fate:
+    """Keep `require-login` while a host is declared as it is live, or its lost login is held."""
+    host = case.subject
+    if not (host and host.entry.requires_login and isinstance(fate, Declared | Unpublished)):
+        return fate
+    resource = fate.resource
+    if resource.kept and host.live and host.live.policy.unseen_login:
+        resource = replace(resource, unmanaged=UNSEEN_LOGIN)
+    if resource.kept or _is_login_loss_held(case):
+        return replace(fate, resource=replace(resource, requires_login=True))
+    return fate
+
+
+def block_if_unprotected(case: HostCase, fate: Fate) -> Fate:
+    """Block a host that may serve no path, or lacks a protection that a source asks for.
+
+    Planning has already refused a host without a `subject`. Pangolin cannot block a port.
+    """
+    host = case.subject
+    if host is None or not isinstance(fate, Exposed | Waiting) or fate.resource.port:
+        return fate
+    resource = fate.resource
+    # While the host's move to another namespace is held or has failed, the annotations of the new
+    # namespace do not count.
+    planned = case.requested
+    if planned and resource.kept and host.is_moved_by(planned):
+        planned = None
+    other_sources = _list_other_sources(case.run, host, planned) if resource.kept else []
+    if _has_lasting_block(host, resource, planned, other_sources):
+        return fate
+    if planned and resource.kept and planned.waiting_backends == ():
+        return _block_without_paths(case, host, fate)
+    return _block_without_protection(case, host, fate, planned, other_sources)
+
+
+def block_if_too_wide(case: HostCase, fate: Fate, cause: str) -> Fate:
+    """Block a host that admits visitors whom its sources refuse, if there is such a `cause`.
+
+    Say that an Ingress replaces alice@example.com with bob@example.com. Alice must lose her access
+    at once, while Bob's may wait for an approval. Pangolin cannot store an empty whitelist, so only
+    a block keeps Alice out.
+    """
+    host = case.subject
+    if not (cause and host) or (isinstance(fate, Waiting) and fate.resource.spec.policy.blocked):
+        return fate  # A lasting block keeps them out already.
+    cause += ". Correct or approve what the other warnings name"
+    return _block_and_warn(case, host, fate, ProtectionRequest(host.about, cause))
+
+
+def block_for_invalid_value(case: HostCase, fate: Fate) -> Fate:
+    """Block a host with an invalid `block-access`, even a new one, and warn its source."""
+    run, host = case.run, case.subject
+    if not isinstance(fate, Declared) or fate.resource.port:
+        return fate
+    resource = fate.resource
+    source = case.requested.invalid_block if case.requested else None
+    if host and resource.kept:
+        protecting = run.protectors.find_protecting_sources(host)
+        source = invalid_blocks.find_source(_parse_sources(run, protecting))
+    if source is None or not run.request.snapshot.schema.protection:
+        return fate
+    run.notices.put(invalid_blocks.make_notice(case.name, source))
+    if resource.spec.policy.blocked:
+        return fate
+    access = effective_access.compute_policy_after(resource, host.current if host else None)
+    return make_block(case, resource, access, UNWRITABLE)
+
+
+def warn_of_absent_login(case: HostCase, fate: Fate) -> None:
+    """Warn if an unblocked host has `require-login`, but has only rules and no login.
+
+    The rules have spared the host a block, so everyone whom they admit gets in without a login.
+    """
+    resource = get_declared_resource(fate)
+    if not (resource and resource.requires_login and resource.owners):
+        return
+    policy = _predict_unblocked_access(resource, case.subject) if case.subject else resource.policy
+    if resource.spec.policy.blocked or policy.has_login or policy.certificate or not policy.rules:
+        return
+    message = (
+        f"{resource.host} has no login in spite of {PREFIX}{REQUIRE_LOGIN}, so everyone gets in"
+        f" whom its rules admit. Add {PREFIX}sso or {PREFIX}password-secret-ref"
+    )
+    source = case.run.desired.behind_proxy.get(resource.host, [resource.owners[0].about])[0]
+    case.run.notices.put(Notice(Reason.PROTECTION_UNSUPPORTED, source, message, resource.host))
+
+
+def _block_without_paths(case: HostCase, host: HostSubject, fate: Fate) -> Fate:
+    """Block a host whose sources allow none of its live paths, and warn of that."""
+    fate = block_for_now(case, fate)
+    if isinstance(fate, Blocked | Unpublished):
+        cause = (
+            "its sources have closed or dropped each path that it served. Correct or approve"
+            " what the other warnings name"
         )
+        problem = block_texts.make_block_problem(Reason.NO_PATH_SERVES, host.id, cause)
+        case.run.notices.put(problem.to_notice(host.about))
+    return fate
 
-    def add_blocks(self, hosts: HostSubjects, block_causes: Mapping[str, str]) -> None:
-        """Block the hosts that need it, except TCP and UDP ports, which Pangolin cannot block.
 
-        `block_causes` has the hosts that narrowing has left wider than their sources allow.
-        Say that an Ingress replaces alice@example.com with bob@example.com. Alice must lose her
-        access at once, while Bob's may wait for an approval. Pangolin cannot store an empty
-        whitelist, so only a block keeps Alice out.
-        """
-        builder = self._builder
-        for name, withheld in builder.withheld.items():
-            if host := _find_subject(hosts, name):
-                resource = self._keep_login_requirement(host, withheld.resource)
-                builder.withheld[name] = replace(withheld, resource=resource)
-        for name, resource in list(builder.resources.items()):
-            host = _find_subject(hosts, name)
-            if host is None or resource.port:
-                continue
-            builder.resources[name] = self._keep_login_requirement(host, resource)
-            if name not in builder.withheld:
-                self._block_if_needed(host, builder.resources[name])
-            if name in block_causes:
-                self._block_too_wide_host(host, block_causes[name])
-        self._block_for_invalid_values(hosts)
-        self._warn_of_absent_logins(hosts)
+def _block_without_protection(
+    case: HostCase,
+    host: HostSubject,
+    fate: Exposed | Waiting,
+    planned: Resource | None,
+    other_sources: _ParsedSources,
+) -> Fate:
+    """Block a host that would be open against the will of its sources."""
+    run, resource = case.run, fate.resource
+    requested = run.desired.requested_access.get(planned.key) if planned else None
+    if requested and requested.rule_conflict:
+        return block_for_now(case, fate)  # Planning has warned of the conflict.
+    request = run.desired.protection_requests.get(host.id) if planned else None
+    request = request or find_request(
+        other_sources, has_dashboard=run.request.snapshot.schema.access
+    )
+    _report_mistakes(run, host, other_sources)
+    if not (request or resource.kept or resource.requires_login):
+        return fate
+    policy = _predict_unblocked_access(resource, host)
+    if request and _lacks_protection(policy, request):
+        return _block_for_request(case, host, fate, planned, request)
+    has_dropped_requirement = resource.requires_login and not (planned and planned.requires_login)
+    if (
+        has_dropped_requirement
+        and not policy.has_login
+        and (is_open(policy) or host.entry.withheld)
+    ):
+        return _block_for_dropped_requirement(case, host, fate)
+    # The host has no lasting block. So if its resource is blocked, it has copied the last run's
+    # temporary block, which the register must not record as lasting. That block also stays if the
+    # host would be open and pic has not read all its sources.
+    is_unsure = requested is not None and not requested.is_complete
+    if resource.spec.policy.blocked or (is_unsure and host.entry.withheld and is_open(policy)):
+        return block_for_now(case, fate)
+    return fate
 
-    def _block_for_invalid_values(self, hosts: HostSubjects) -> None:
-        """Block each host with an invalid `block-access`, even a new one, and warn its source."""
-        builder = self._builder
-        for name, resource in list(builder.resources.items()):
-            planned = self._planned.get(name)
-            source = planned.invalid_block if planned else None
-            if not (source or resource.kept) or resource.port:
-                continue
-            host = _find_subject(hosts, name)
-            if host and resource.kept:
-                protecting = self._protectors.find_protecting_sources(host)
-                source = invalid_blocks.find_source(self._parse_sources(protecting))
-            if source is None or not self._request.snapshot.schema.protection:
-                continue
-            if not resource.spec.policy.blocked:
-                live = host.current if host else None
-                builder.block_host(
-                    host, name, effective_access.compute_policy_after(resource, live)
-                )
-            self._notices.put(invalid_blocks.make_notice(name, source))
 
-    def _warn_of_absent_logins(self, hosts: HostSubjects) -> None:
-        for resource in self._builder.resources.values():
-            if resource.requires_login and resource.owners and not resource.spec.policy.blocked:
-                self._warn_of_absent_login(resource, _find_subject(hosts, resource.host))
+def _block_for_request(
+    case: HostCase,
+    host: HostSubject,
+    fate: Fate,
+    planned: Resource | None,
+    request: ProtectionRequest,
+) -> Fate:
+    """Block a host that lacks a protection. If that is only held, the hold's message says so."""
+    if planned and case.held and request.is_met_by(_predict_unblocked_access(planned, host)):
+        return block_for_now(case, fate, "Without this change everyone would get in")
+    return _block_and_warn(case, host, fate, request)
 
-    def _warn_of_absent_login(self, resource: Resource, host: HostSubject | None) -> None:
-        """Warn if an unblocked host has `require-login`, but has only rules and no login.
 
-        The rules have spared the host a block, so everyone whom they admit gets in without a login.
-        """
-        policy = _predict_unblocked_access(resource, host) if host else resource.policy
-        if policy.has_login or policy.certificate or not policy.rules:
-            return
-        message = (
-            f"{resource.host} has no login in spite of {PREFIX}{REQUIRE_LOGIN}, so everyone gets in"
-            f" whom its rules admit. Add {PREFIX}sso or {PREFIX}password-secret-ref"
-        )
-        source = self._desired.behind_proxy.get(resource.host, [resource.owners[0].about])[0]
-        self._notices.put(Notice(Reason.PROTECTION_UNSUPPORTED, source, message, resource.host))
+def _block_for_dropped_requirement(case: HostCase, host: HostSubject, fate: Fate) -> Fate:
+    """Block a host that has lost both its login and the annotation `require-login`."""
+    if not _is_login_loss_held(case):
+        cause = f"it was deployed with {PREFIX}{REQUIRE_LOGIN}, and has no login"
+        return _block_and_warn(case, host, fate, ProtectionRequest(host.about, cause))
+    if host.live and host.live.policy.unseen_login:
+        reason = "pic cannot see the login from the dashboard, and assumes that there is none"
+        return block_for_now(case, fate, reason)
+    return block_for_now(case, fate, "There is no login to keep")
 
-    def _keep_login_requirement(self, host: HostSubject, resource: Resource) -> Resource:
-        """Return the resource, still with `requires_login` if that requirement must not end yet.
 
-        A host that was deployed with `require-login` keeps the requirement while it is `kept`, and
-        while the removal of its login is held.
-        """
-        if not host.entry.requires_login:
-            return resource
-        if resource.kept and host.live and host.live.policy.unseen_login:
-            resource = replace(resource, unmanaged=UNSEEN_LOGIN)
-        if resource.kept or host.id in self._hosts_losing_login:
-            return replace(resource, requires_login=True)
-        return resource
-
-    def _block_too_wide_host(self, host: HostSubject, cause: str) -> None:
-        """Block a host that admits visitors whom its sources refuse, and warn its source.
-
-        A host that already has a lasting block, such as one from `block-access`, is left alone.
-        """
-        builder = self._builder
-        if host.id in builder.withheld or not builder.resources[host.id].spec.policy.blocked:
-            cause += ". Correct or approve what the other warnings name"
-            self._withhold_host(host)
-            self._warn_of_missing_protection(host, ProtectionRequest(host.about, cause))
-
-    def _block_if_needed(self, host: HostSubject, resource: Resource) -> None:
-        """Block one host if it may serve no path, or lacks a protection."""
-        # While the host's move to another namespace is held or has failed, the annotations of the
-        # new namespace do not count.
-        planned = self._planned.get(host.id)
-        if planned and resource.kept and host.is_moved_by(planned):
-            planned = None
-        other_sources = self._list_other_sources(host, resource, is_claimed=planned is not None)
-        if _has_lasting_block(host, resource, planned, other_sources):
-            return
-        if planned and resource.kept and planned.waiting_backends == ():
-            self._block_without_paths(host)
-        else:
-            self._block_if_unprotected(host, resource, planned, other_sources)
-
-    def _block_if_unprotected(
-        self,
-        host: HostSubject,
-        resource: Resource,
-        planned: Resource | None,
-        other_sources: Sequence[tuple[Ingress, IngressOptions]],
-    ) -> None:
-        """Block one host if it would be open against the will of its sources."""
-        requested = self._desired.requested_access.get(planned.key) if planned else None
-        if requested and requested.rule_conflict:
-            self._withhold_host(host)  # Planning has warned of the conflict.
-            return
-        request = self._desired.protection_requests.get(host.id) if planned else None
-        has_dashboard = self._request.snapshot.schema.access
-        request = request or find_request(other_sources, has_dashboard=has_dashboard)
-        self._report_mistakes(host, other_sources)
-        if not (request or resource.kept or resource.requires_login):
-            return
-        policy = _predict_unblocked_access(resource, host)
-        if request and _lacks_protection(policy, request):
-            self._block_for_request(host, request, planned)
-        elif resource.requires_login and not (planned and planned.requires_login):
-            self._block_for_dropped_requirement(host, policy)
-        is_unsure = requested is not None and not requested.is_complete
-        # A host with a lasting block never gets to this line. So if the resource is blocked, it has
-        # copied the last run's temporary block from the live host. Withhold the host again, so that
-        # the register does not record that block as lasting. The last run's block also stays if the
-        # host would be open and pic has not read all its sources.
-        if resource.spec.policy.blocked or (is_unsure and host.entry.withheld and is_open(policy)):
-            self._withhold_host(host)
-
-    def _block_without_paths(self, host: HostSubject) -> None:
-        """Block a host whose sources allow none of its live paths, and warn of that."""
-        self._withhold_host(host)
-        if host.id in self._builder.withheld:
-            cause = (
-                "its sources have closed or dropped each path that it served. Correct or approve"
-                " what the other warnings name"
-            )
-            problem = block_texts.make_block_problem(Reason.NO_PATH_SERVES, host.id, cause)
-            self._notices.put(problem.to_notice(host.about))
-
-    def _list_other_sources(
-        self, host: HostSubject, resource: Resource, *, is_claimed: bool
-    ) -> list[tuple[Ingress, IngressOptions]]:
-        """Return the further sources whose annotations may ask to protect a kept host.
-
-        pic does not build the host from these sources. An example is an Ingress that has lost its
-        class, but still has `sso`.
-
-        `is_claimed` says that the plan still has the host for the namespace that owns it. The
-        result then has only the sources that ask for the host, and that planning has turned down,
-        for example because of `pic:hostPolicy`.
-        """
-        if not resource.kept:
-            return []
-        protectors = self._protectors
-        sources = protectors.find_sources(host)
-        if is_claimed:
-            sources = [
-                source for source in sources if host.id in protectors.refused.get(source.key, ())
-            ]
-        else:
-            sources += protectors.find_gateways(host)
-        return self._parse_sources(sources)
-
-    def _parse_sources(self, sources: Sequence[Ingress]) -> list[tuple[Ingress, IngressOptions]]:
-        settings = self._request.settings
-        return [(source, selection.parse_options(source, settings)) for source in sources]
-
-    def _report_mistakes(
-        self, host: HostSubject, sources: Sequence[tuple[Ingress, IngressOptions]]
-    ) -> None:
-        """Warn of unusable access annotations and Secrets on sources that planning has ignored."""
-        snapshot = self._request.snapshot
-        for source, options in sources:
-            if source.key not in self._desired.ignored:
-                continue
-            problems = [options.unusable if options.protection_unreadable else None]
-            if snapshot.schema.access:
-                problems += (
-                    credentials.check_secret(
-                        credential, name, snapshot.secrets, self._request.settings
-                    )
-                    for credential, name in options.access.credentials.items()
-                )
-            self._notices.add(
-                source, *(replace(problem, host=host.id) for problem in problems if problem)
-            )
-
-    def _block_for_request(
-        self, host: HostSubject, request: ProtectionRequest, planned: Resource | None
-    ) -> None:
-        """Block a host that lacks the protection that a source asks for, and tell the user why.
-
-        If the protection is missing only because its change is held, the text of that held change
-        explains the block. Otherwise a warning does.
-        """
-        is_held = host.id in self._held_hosts
-        if planned and is_held and request.is_met_by(_predict_unblocked_access(planned, host)):
-            self._withhold_host(host, WithheldFor.HELD_PROTECTION)
-        else:
-            self._withhold_host(host)
-            self._warn_of_missing_protection(host, request)
-
-    def _block_for_dropped_requirement(self, host: HostSubject, policy: AccessPolicy) -> None:
-        """Block a host that has lost both its login and the annotation `require-login`."""
-        if policy.has_login or not (is_open(policy) or host.entry.withheld):
-            return
-        if host.id in self._hosts_losing_login:
-            why = WithheldFor.MISSING_LOGIN
-            if host.live and host.live.policy.unseen_login:
-                why = WithheldFor.UNSEEN_LOGIN
-            self._withhold_host(host, why)
-        else:
-            cause = f"it was deployed with {PREFIX}{REQUIRE_LOGIN}, and has no login"
-            self._withhold_host(host)
-            self._warn_of_missing_protection(host, ProtectionRequest(host.about, cause))
-
-    def _withhold_host(
-        self, host: HostSubject, cause: WithheldFor = WithheldFor.OTHER_CAUSE
-    ) -> None:
-        """Block a host, or leave it unpublished if it is not live.
-
-        If the approval of a held change would end the block, `cause` selects the reason for the
-        block that the message about this change gives. The default says that no approval would.
-        """
-        builder = self._builder
-        if host.id in builder.withheld or not self._request.snapshot.schema.protection:
-            return
-        # `host.current` is the existing resource that the run writes to; None if it needs a new
-        # one. Unlike `host.live`, it may be a resource that pic is about to take over.
-        access = effective_access.compute_policy_after(builder.resources[host.id], host.current)
-        builder.block_host(host, host.id, replace(access, blocked=False))
-        withheld = replace(builder.withheld[host.id], cause=cause)
-        builder.set_host(host.id, Hold(withheld.resource if host.current else None, withheld))
-
-    def _warn_of_missing_protection(self, host: HostSubject, request: ProtectionRequest) -> None:
-        """Warn a source that its host lacks protection, and say what becomes of the host.
-
-        The host is usually blocked or not published. But pic can also deploy through a Kubernetes
-        operator for Pangolin. If that operator's CRD has no field for a block, the host is public.
-        """
-        reason = Reason.PROTECTION_MISSING
-        if host.id not in self._builder.withheld:
-            if (
-                self._desired.obstacles.get(host.id, NO_STOP).reason
-                is Reason.PROTECTION_UNSUPPORTED
-            ):
-                return  # Planning has said that the host would be open.
-            message = f"the CRD has no blockAccess, so {host.id} is PUBLIC although {request.cause}"
-            problem = Problem(reason, message, host.id)
-        elif host.current is None:
-            problem = Problem(reason, f"{host.id} is not exposed, because {request.cause}", host.id)
-        else:
+def _block_and_warn(
+    case: HostCase, host: HostSubject, fate: Fate, request: ProtectionRequest
+) -> Fate:
+    """Block a host that lacks a protection, and tell the source that asks for it the outcome."""
+    reason = Reason.PROTECTION_MISSING
+    match fate := block_for_now(case, fate):
+        case Blocked():
             problem = block_texts.make_block_problem(
                 reason, host.id, request.cause, block_texts.describe_temporary_block
             )
-        self._notices.put(problem.to_notice(request.source))
+        case Unpublished():
+            problem = Problem(reason, f"{host.id} is not exposed, because {request.cause}", host.id)
+        case _:
+            obstacle = case.run.desired.obstacles.get(host.id, NO_STOP)
+            if obstacle.reason is Reason.PROTECTION_UNSUPPORTED:
+                return fate  # Planning has said that the host would be open.
+            message = f"the CRD has no blockAccess, so {host.id} is PUBLIC although {request.cause}"
+            problem = Problem(reason, message, host.id)
+    case.run.notices.put(problem.to_notice(request.source))
+    return fate
 
 
-def _find_subject(hosts: HostSubjects, name: str) -> HostSubject | None:
-    """Return a host's subject, which joins its register entry, its live form and its planned form.
+def _is_login_loss_held(case: HostCase) -> bool:
+    return any(Part.SSO in kinds.get_held_parts(change) for change in case.held)
 
-    The result is None for a host without a history, which means that it has neither an existing
-    resource nor an entry. If such a host lacks the protection that a source asks for, planning has
-    already left it unpublished (`refuse_new_open_host`).
+
+def _list_other_sources(
+    run: GuardRun, host: HostSubject, planned: Resource | None
+) -> _ParsedSources:
+    """Return the sources that may ask to protect a kept host, although it is not built from them.
+
+    An example is an Ingress that has lost its class, but still has `sso`. While the host is still
+    `planned` for its owner, only the sources count that ask for it and that planning has turned
+    down, for example because of `pic:hostPolicy`.
     """
-    if planned := hosts.planned.get(name):
-        return hosts.find_with_history(planned)
-    return hosts.find_live(name)
+    protectors = run.protectors
+    sources = protectors.find_sources(host)
+    if planned is None:
+        return _parse_sources(run, sources + protectors.find_gateways(host))
+    refused = [source for source in sources if host.id in protectors.refused.get(source.key, ())]
+    return _parse_sources(run, refused)
+
+
+def _parse_sources(run: GuardRun, sources: Sequence[Ingress]) -> _ParsedSources:
+    return [(source, selection.parse_options(source, run.request.settings)) for source in sources]
+
+
+def _report_mistakes(run: GuardRun, host: HostSubject, sources: _ParsedSources) -> None:
+    """Warn of unusable access annotations and Secrets on sources that planning has ignored."""
+    snapshot = run.request.snapshot
+    for source, options in sources:
+        if source.key not in run.desired.ignored:
+            continue
+        problems = [options.unusable if options.protection_unreadable else None]
+        if snapshot.schema.access:
+            problems += (
+                credentials.check_secret(credential, name, snapshot.secrets, run.request.settings)
+                for credential, name in options.access.credentials.items()
+            )
+        run.notices.add(
+            source, *(replace(problem, host=host.id) for problem in problems if problem)
+        )
 
 
 def _has_lasting_block(
     host: HostSubject,
     resource: Resource,
     planned: Resource | None,
-    other_sources: Sequence[tuple[Ingress, IngressOptions]],
+    other_sources: _ParsedSources,
 ) -> bool:
     """Say whether a resource has a block other than the temporary one of the last run."""
     if not resource.spec.policy.blocked:

@@ -9,7 +9,7 @@ import pytest
 from dev.pihole import PiHole
 from pic.engine.outcome.events import Outcome
 from pic.model.register import RecordEntry
-from pic.planning.ownership import next_register
+from pic.planning.ownership import live_entries
 from pic.settings.stack_file import StackFile
 from pic.snapshot import pangolin
 from tests.support import memories
@@ -48,7 +48,7 @@ def engine(root: Path, api: Api, engines: UseEngine) -> FakeEngine:
 def pihole(root: Path, api: Api, engine: FakeEngine) -> Iterator[PiHole]:
     """A Pi-hole with one record of the stack, and one of someone else."""
     del engine  # It fills the cluster, which must happen before the register is replaced.
-    host = next_register.make_entry_from_live(pangolin.parse_live_resource(live_object(HOST)))
+    host = live_entries.make_entry_from_live(pangolin.parse_live_resource(live_object(HOST)))
     record = RecordEntry(f"{RECORD}/A", TARGET, "prod", source="Ingress/web")
     register = memories.register([host], [record], stack_id=STACK_ID, cluster_id=CLUSTER)
     api.set_objects(REGISTER, *config_maps_of(register))

@@ -19,7 +19,7 @@ from pic.model.register import (
     choose_bucket,
 )
 from pic.model.spec import HttpConfig
-from pic.planning.ownership.next_register import make_entry_from_live
+from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 from pic.snapshot.register import serialise_buckets

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 
+from pic.model.decisions import Absent, Exposed, HostDecision, RecordDecision, make_planned_fate
 from pic.model.ingress import Owner
 from pic.model.names import STACK_LABEL
 from pic.model.plan import LiveResource, Record, Resource
@@ -20,8 +21,9 @@ from pic.model.register import (
 )
 from pic.model.snapshot import Snapshot
 from pic.model.spec import HttpConfig, Spec, TunnelRef
-from pic.planning.ownership import next_register
+from pic.planning.ownership.buckets import list_changed_buckets
 from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.memory_builder import assemble_memory
 from pic.planning.ownership.next_register import RegisterBuilder
@@ -70,10 +72,11 @@ def after(  # noqa: PLR0913 - one argument for each thing that the register depe
         cluster_id=CLUSTER,
         serials=serials,
     )
+    hosts = {name: HostDecision(Absent(by)) for name, by in reasons.items() if "/" not in name}
+    gone = {name: RecordDecision(None, by) for name, by in reasons.items() if "/" in name}
     written = builder.build(
-        {it.host: it for it in resources},
-        {f"{it.host}/A": it for it in records},
-        reasons,
+        hosts | {it.host: HostDecision(make_planned_fate(it)) for it in resources},
+        gone | {f"{it.host}/A": RecordDecision(it) for it in records},
     )
     assert written is not None
     return written
@@ -107,7 +110,7 @@ def test_without_a_namespace_a_reading_or_a_stack_no_register_is_written(
         serials={},
     )
 
-    assert builder.build({A: resource(entry(A))}, {}, {}) is None
+    assert builder.build({A: HostDecision(Exposed(resource(entry(A))))}, {}) is None
 
 
 def test_the_first_register_has_every_host_and_record_since_now() -> None:
@@ -142,7 +145,7 @@ def test_a_run_that_changes_nothing_keeps_every_serial() -> None:
     written = after(remembering(stored), [resource(entry(A))], [wanted])
 
     assert written == stored
-    assert next_register.list_changed_buckets(written, stored) == ()
+    assert list_changed_buckets(written, stored) == ()
 
 
 @pytest.mark.parametrize(
@@ -165,7 +168,7 @@ def test_the_serial_of_an_entry_rises_with_each_change_and_its_bucket_with_it(
 
     assert written.hosts == {A: replace(changed, serial=4), B: entry(B)}
     assert written.buckets == {**buckets(B), **buckets(A, serial=2)}
-    assert next_register.list_changed_buckets(written, stored) == (choose_bucket(A),)
+    assert list_changed_buckets(written, stored) == (choose_bucket(A),)
 
 
 def test_a_host_that_moves_begins_anew_with_the_next_serial() -> None:
@@ -252,7 +255,7 @@ def test_a_bucket_in_which_everything_has_expired_goes_when_something_changes_th
     written = after(remembering(stored))
 
     assert (written.hosts, written.buckets) == ({}, {})
-    assert next_register.list_changed_buckets(written, stored) == (choose_bucket(A),)
+    assert list_changed_buckets(written, stored) == (choose_bucket(A),)
 
 
 @pytest.mark.parametrize(
@@ -334,13 +337,13 @@ def test_a_live_object_is_remembered_like_a_resource() -> None:
     bare = OperatorObject("prod", wanted.name, "u", host=A, labels={})
     own = replace(live, spec=Spec(tunnel=TunnelRef("default")))
 
-    assert next_register.make_entry_from_live(live) == wanted
-    assert next_register.make_entry_from_live(bare) == HostEntry(A, "prod", wanted.name)
-    assert next_register.make_entry_from_live(own).tunnel == "prod/default"
+    assert make_entry_from_live(live) == wanted
+    assert make_entry_from_live(bare) == HostEntry(A, "prod", wanted.name)
+    assert make_entry_from_live(own).tunnel == "prod/default"
 
 
 def test_a_plan_without_a_register_changes_no_bucket() -> None:
-    assert next_register.list_changed_buckets(None, register([entry(A)])) == ()
+    assert list_changed_buckets(None, register([entry(A)])) == ()
 
 
 @pytest.mark.parametrize(
@@ -363,10 +366,15 @@ def test_an_approval_raises_the_serial_of_its_host_once(
         settings=SETTINGS,
         cluster_id=CLUSTER,
         serials={},
-        approved={A},
     )
 
-    written = builder.build({host: resource(entry(host)) for host in (A, B)}, {}, {})
+    written = builder.build(
+        {
+            host: HostDecision(Exposed(resource(entry(host))), uses_digest=host == A)
+            for host in (A, B)
+        },
+        {},
+    )
 
     assert written is not None
     assert (written.hosts[A].serial, written.hosts[B].serial) == (serial, 4)

@@ -1,0 +1,77 @@
+"""Decides how a host leaves: it is closed, or it is absent for a cause that the register notes."""
+
+from dataclasses import replace
+
+from pic.model import serialise
+from pic.model.decisions import (
+    Absent,
+    Closed,
+    Declared,
+    Fate,
+    Untouched,
+)
+from pic.model.plan import LiveResource, Resource
+from pic.model.register import GoneBy, HostEntry
+from pic.planning.guard import kinds
+from pic.planning.guard.rules.cases import GuardRun, HostCase
+from pic.planning.guard.subjects import HostSubject
+from pic.planning.ownership.inventory import make_live_form
+from pic.planning.ownership.live_entries import with_protection_by_others
+
+
+def close_host(case: HostCase, fate: Fate) -> Fate:
+    """Close a host whose deletion is held, and keep one closed that no source can open.
+
+    `findings.deletions` says why such a deletion is held. A refused run closes no further host.
+    """
+    run = case.run
+    host = None
+    if case.name in run.hosts.closed and isinstance(fate, Declared) and fate.resource.kept:
+        host = case.live_subject
+    for change in case.held:
+        if isinstance(change, kinds.ClosingDeletion) and not run.request.protects_only:
+            host = change.subject
+    if host is None or host.live is None:
+        return fate
+    return Closed(_make_closed_resource(host.live), _make_closed_entry(run, host))
+
+
+def explain_absence(case: HostCase, fate: Fate) -> Fate:
+    """Say who has removed an absent host. Only pic's own removals count towards the limit."""
+    if not isinstance(fate, Absent):
+        return fate
+    hosts = case.run.hosts
+    if case.name in hosts.left_with_operator:
+        return Untouched()
+    if any(change.verdict in kinds.REMOVALS for change in case.approved):
+        return Absent(GoneBy.ACKNOWLEDGED)
+    if case.name in case.run.exempt_removals:
+        return Absent(GoneBy.OWNER)
+    if hosts.is_gone_without_pic(case.name):
+        return Absent(GoneBy.KUBERNETES)
+    return fate
+
+
+def _make_closed_resource(live: LiveResource) -> Resource:
+    """Return a host with a block, and otherwise exactly as it is, even if others have edited it."""
+    kept = replace(make_live_form(live), keeps_rename=True)
+    if live.port:
+        # Pangolin cannot block a port.
+        return replace(kept, spec=replace(kept.spec, enabled=False))
+    return kept.with_block()
+
+
+def _make_closed_entry(run: GuardRun, host: HostSubject) -> HostEntry:
+    """Return a closed host's register entry: the one that it had, with the time of its closing."""
+    # The entry records the protection from the dashboard, in case someone deletes the resource
+    # there. It records a block from outside pic as pic's own, so that lifting it needs an approval.
+    entry = replace(host.entry, block_access=host.approved.blocked)
+    entry = with_protection_by_others(entry, host.approved)
+    entry = replace(entry, gone="", spec_hash=serialise.UNSETTLED, reopened=False)
+    if entry.closed:
+        return entry
+    # A host that only turns private does not count towards the limit on removals.
+    is_exempt = host.planned is not None or host.id in run.exempt_removals
+    return replace(
+        entry, closed=run.request.memory.now, gone_by=GoneBy.OWNER if is_exempt else GoneBy.PIC
+    )
