@@ -3,10 +3,21 @@
 from collections import defaultdict
 from collections.abc import Iterable
 from functools import cache
+from typing import assert_never
 
+from pic.model.decisions import (
+    Absent,
+    Blocked,
+    Closed,
+    Exposed,
+    HostDecision,
+    Unpublished,
+    Untouched,
+    Waiting,
+)
 from pic.model.host_status import HostStatus, PlanState
 from pic.model.notices import Reason
-from pic.model.plan import Plan, make_record_id
+from pic.model.plan import Plan
 from pic.planning.desired import Desired, RefusedClaim
 
 # pic leaves these to another Ingress: nothing is wrong with them.
@@ -25,14 +36,10 @@ def decide_statuses(desired: Desired, plan: Plan) -> dict[str, HostStatus]:
         *desired.claimants,
     )
     exposure = dict.fromkeys(requested, PlanState.REFUSED)
-    records: dict[str, dict[str, PlanState]] = defaultdict(dict)
-    for name, state in _decide_planned_states(plan).items():
-        # The id of a DNS record is its host with a suffix, such as `/A`.
-        host, _, family = name.partition("/")
-        if family:
-            records[host][family] = state
-        else:
+    for host, decision in plan.decisions.items():
+        if state := _decide_host_state(decision):
             exposure[host] = state
+    records = _decide_record_states(plan)
 
     requested_names = (
         *(record.host for record in desired.records),
@@ -48,15 +55,34 @@ def decide_statuses(desired: Desired, plan: Plan) -> dict[str, HostStatus]:
     }
 
 
-def _decide_planned_states(plan: Plan) -> dict[str, PlanState]:
-    """Return the state of all that a plan declares or holds, by host or by the id of a record."""
-    states = {}
-    for resource in plan.resources:
-        states[resource.host] = PlanState.KEPT if resource.kept else PlanState.EXPOSED
+def _decide_host_state(decision: HostDecision) -> PlanState | None:
+    """Return the state of a host; None if the plan neither declares nor holds it."""
+    if decision.is_held:
+        return PlanState.HELD
+    match fate := decision.fate:
+        case Exposed():
+            return PlanState.EXPOSED
+        case Waiting() | Closed():
+            return PlanState.KEPT
+        case Blocked():
+            return PlanState.KEPT if decision.is_waiting else PlanState.EXPOSED
+        case Unpublished() | Absent() | Untouched():
+            return None
+        case _:
+            assert_never(fate)
+
+
+def _decide_record_states(plan: Plan) -> dict[str, dict[str, PlanState]]:
+    """Return the state of each DNS record that a plan declares or holds, by host and family."""
+    states: dict[str, dict[str, PlanState]] = defaultdict(dict)
     for record in plan.records:
-        states[make_record_id(record)] = PlanState.KEPT if record.kept else PlanState.EXPOSED
+        host, family = record.key
+        states[host][family.value] = PlanState.KEPT if record.kept else PlanState.EXPOSED
     for change in plan.held:
-        states[change.host] = PlanState.HELD
+        # The id of a DNS record is its host with a suffix, such as `/A`.
+        host, _, suffix = change.host.partition("/")
+        if suffix:
+            states[host][suffix] = PlanState.HELD
     return states
 
 

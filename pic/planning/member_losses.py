@@ -97,14 +97,13 @@ def _list_changes(
     """Yield each host that loses a member, or is deployed with an empty list."""
     lives = {live.key: live for live in request.snapshot.live}
     asked = {resource.host: resource for resource in desired.resources}
-    held_hosts = {held.host for held in plan.held}
     for resource in plan.resources:
         live = lives.get(resource.key)
         old = live
         if live is None or live.is_bare:
             old = _find_old_name(resource, desired, removed) or live
         access = resource.spec.access
-        is_waiting = resource.kept or resource.host in held_hosts
+        is_waiting = plan.decisions[resource.host].is_waiting
         has_empty_list = () in (access.roles, access.users) and old is live and not is_waiting
         if old is None or not (has_empty_list or old.policy.roles or old.policy.users):
             continue

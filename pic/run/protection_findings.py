@@ -11,6 +11,10 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pic.cluster.status import StatusRow
 from pic.core.json_values import Raw
 from pic.core.text import format_count
+from pic.model.decisions import (
+    Blocked,
+    Unpublished,
+)
 from pic.model.notices import Notice, Reason
 from pic.model.plan import Plan
 from pic.model.problems import HostProblem, Link, ReadyState, Risk
@@ -88,8 +92,9 @@ def find_new_outages(context: RunContext, base_plans: Iterable[Plan]) -> dict[st
     """Return the mistakes of each host that a branch blocks, unless its base does so too."""
     blocked = _select_planned_blocks(context.plan)
     for base in base_plans:
-        entries = base.register.hosts.values() if base.register else ()
-        blocked -= {entry.host for entry in entries if entry.withheld}
+        for host, decision in base.decisions.items():
+            if isinstance(decision.fate, Blocked | Unpublished):
+                blocked.discard(host)
         blocked -= _group_mistakes(base.notices, _select_planned_blocks(base)).keys()
     return _find_unrequested_blocks(context, blocked)
 

@@ -6,6 +6,9 @@ from dataclasses import dataclass
 
 from pic.core.remedies import Deploy
 from pic.model import field_paths, serialise
+from pic.model.decisions import (
+    Closed,
+)
 from pic.model.notices import NO_STOP, Notice, Problem, Reason, Stop
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
@@ -93,8 +96,7 @@ def list_hosts_to_check(
     changed_fields = {update.live.key: update.fields for update in context.changes.updated}
     kept_down = context.kept_down
     asked_for = {*desired.claimants, *(refusal.host for refusal in desired.refused_hosts)}
-    next_entries = plan.register.hosts.values() if plan.register else ()
-    closed = {entry.host for entry in next_entries if entry.closed}
+    closed = {host for host, decided in plan.decisions.items() if isinstance(decided.fate, Closed)}
     notices = defaultdict(list)
     for notice in plan.notices:
         for name in set(notice.named_hosts):

@@ -180,7 +180,7 @@ def _find_unsettled_hosts(planned: RunContext, hosts: Iterable[str]) -> set[str]
     """Return the hosts that the next run may write to."""
     plan = planned.plan
     memory = planned.memory
-    unsettled = {*planned.changes.names, *(held.host for held in plan.held)}
-    unsettled.update(resource.host for resource in plan.resources if resource.kept)
+    unsettled = set(planned.changes.names)
+    unsettled.update(host for host, decision in plan.decisions.items() if decision.is_waiting)
     unsettled.update(host for host in hosts if not memory.is_confirmed(host))
     return unsettled
