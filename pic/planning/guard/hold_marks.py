@@ -93,9 +93,8 @@ def _leaves_mark(held: GuardedChange) -> bool:
     """Say whether a held change gets the mark of its verdict's limit."""
     if isinstance(held, kinds.RemovalOverLimit):
         return not held.passes_in_time
-    # These changes are held whatever the limits are: a deletion that would lose settings from
-    # Pangolin's dashboard, and a change at a host's ingress controller or Gateway.
-    return not (isinstance(held, kinds.ClosingDeletion) or list_proxy_tokens(held))
+    # No limit applies to a change at a proxy, even if it is only part of a take-over.
+    return held.has_limit and not list_proxy_tokens(held)
 
 
 def needs_opt_out_mark(

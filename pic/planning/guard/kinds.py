@@ -62,13 +62,15 @@ class _Change:
             limit in the settings, which says how many such changes pass without an approval.
             Several kinds can have one verdict. For example, a `HostMove` and a `TunnelMove` are
             both "moved", so both count towards `pic:maxMoves`.
-        ignores_limit: Whether the change is held even if the run stays within that limit.
+        has_limit: Whether that limit applies to this kind at all.
+        ignores_limit: Whether this change is held even if the run stays within that limit.
         was_held_earlier: Whether the change is held only because it exceeded its limit in an
             earlier run.
         loss: The settings from Pangolin's dashboard that an approval deletes or gives away.
     """
 
     verdict: ClassVar[Verdict]
+    has_limit: ClassVar[bool] = True
     ignores_limit: bool = False
     was_held_earlier: bool = False
     loss: HandMadeLoss | None = None
@@ -411,6 +413,7 @@ class _ClosingDeletion(_Change):
     """
 
     verdict = Verdict.REMOVED
+    has_limit = False
     subject: HostSubject
     loss: HandMadeLoss = field()  # It has no default here.
     is_run_refused: bool
