@@ -7,7 +7,8 @@ namespace owns the name and how the host is protected, even after its Ingress is
   says who owns a live object: one that exists in the cluster or in Pangolin.
 - `owner_kinds` tells the owner from an object's labels alone.
 - `plan_request` has the input of planning, and `inventory` looks live objects up by host.
-- `next_register` builds the register that a run writes.
+- `next_register` builds the register that a run writes, with `host_entries`, `entry_versions` and
+  `buckets`.
 - `limits` says how many risky changes the guard (`pic.planning.guard`) lets through without an
   approval.
 

@@ -5,10 +5,7 @@ the host, and not only those that have asked pic for it. The proxy may also prot
 filter, such as a login, an address allow list or a plugin. So an edit at the proxy can expose
 something although nothing changes in Pangolin.
 
-`sharing` judges these hosts, so begin there. `unapproved` has the routes and filters that a host
-exposes without an approval, and `opt_ins` finds those routes. `bypasses` finds the changes that
-would send visitors around a proxy's filters. `lost_logins` and `missed_filters` find the logins and
-other filters that have gone from a route, which they recognise by `route_hashes`. `offers` makes
-the warnings about what visitors reach already. `ignored_keys` reports pic's annotations on routes
-where they have no effect.
+`sharing` finds the changes that need an approval, so begin there. It uses `exposures`, `opt_ins`,
+`bypasses`, `lost_logins` and `missed_filters`. `proxy_rules` blocks hosts, `proxy_entries` makes
+what the register keeps, and `offers` warns of what visitors reach already.
 """
