@@ -149,13 +149,14 @@ def _with_memory(context: RunContext, state: StackState | None, mode: RunMode) -
 def _fit_to_state(context: RunContext, state: StackState | None, mode: RunMode) -> RunContext:
     """Fit a plan to the engine, which compares it with the state and not with live resources."""
     if state is None and mode is RunMode.PULUMI:
-        # A stack that runs a program exists. Its state is unread, which is not empty.
+        # Pulumi runs this program, so the stack exists. pic has only failed to read its state.
         context = forced_updates.with_repairs(context, None)
         return kept_resources.without_unread(context, StackState())
     context = with_own_records(context, state)
     state = kept_resources.drop_old_names(context, state or StackState())
     if context.settings.migrates:
-        # The engine forgets the operator's objects before its first pass.
+        # The stack moves from the operator to the API, and first drops the operator's objects from
+        # its state. So they must not count here.
         objects = state.objects
         others = {name: stored for name, stored in state.resources.items() if name not in objects}
         state = replace(state, resources=others)
@@ -164,7 +165,8 @@ def _fit_to_state(context: RunContext, state: StackState | None, mode: RunMode) 
     context = read_host_settings(
         context, (*untracked, *_find_hosts_that_may_lose_block(context, state))
     )
-    # This compares again, and would count a host as removed that an edit has left out.
+    # This computes the changes again. So it has to come before the steps that take hosts out of
+    # the plan, or it would count those hosts as removed.
     context = forced_updates.with_credentials(context, state)
     if unread_register.is_unread(context):
         context = unread_register.without_inferred(context, state)
@@ -175,7 +177,7 @@ def _fit_to_state(context: RunContext, state: StackState | None, mode: RunMode) 
 
 
 def _with_untracked(context: RunContext, state: StackState, mode: RunMode) -> RunContext:
-    """Provide for removed resources that the engine cannot delete, since the state lacks them."""
+    """Plan to import each removed resource that the state lacks, so that it can be deleted."""
     untracked = repair.Untracked.from_changes(context.changes, state, context.settings)
     if not untracked or mode is RunMode.PIC:
         return context  # `pic up` imports them first, in a pass of its own.
@@ -187,10 +189,10 @@ def _with_untracked(context: RunContext, state: StackState, mode: RunMode) -> Ru
 def _find_hosts_that_may_lose_block(
     context: RunContext, state: StackState
 ) -> Iterator[LiveResource]:
-    """Yield the hosts in which the engine may find a block that the plan has not read.
+    """Yield the hosts that pic has to read in detail, in case someone has blocked them.
 
-    An import or a refresh brings a block from outside pic into the state. The engine would then
-    lift it, unless the guard has seen it too.
+    An import or a refresh would bring such a block into the state. If the plan does not have it,
+    the engine would lift it without an approval.
     """
     unblocked = {
         stored.identity

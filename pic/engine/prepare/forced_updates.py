@@ -1,9 +1,11 @@
 """Makes plan and engine agree on which hosts in Pangolin itself get an update. No I/O.
 
-The engine compares a declaration with its state, and planning compares it with Pangolin. So the
-plan learns which credentials the provider will write again, and a host that differs from Pangolin
-alone gets an input that differs from the state. Nothing else makes a deployment undo an edit,
-because its refresh only finds deleted hosts.
+The engine compares a declaration with its state, and planning compares it with Pangolin. After an
+edit in the dashboard, only planning sees a difference. pic then raises the host's input `repairs`,
+so that the engine updates the host too.
+
+The reverse happens with credentials, such as a password. Pangolin never shows one, but gives it a
+new id whenever it is set. The provider compares that id with the state, so the plan must do so too.
 """
 
 from collections.abc import Iterator, Mapping
@@ -30,7 +32,7 @@ def _list_hosts_with_credentials(context: RunContext) -> Iterator[tuple[Resource
 
 
 def with_credentials(context: RunContext, state: StackState) -> RunContext:
-    """Compare again with the credentials for which the state vouches: the provider goes by them."""
+    """Compute the changes again, with the ids that the state has for pic's credentials."""
     snapshot = context.snapshot
     label = context.config.label
     before = snapshot.writes.get(label, NO_WRITES)
@@ -78,7 +80,7 @@ def _find_written_credential_ids(resource: Resource, entry: StateResource) -> Ma
 
 
 def with_repairs(context: RunContext, state: StackState | None) -> RunContext:
-    """Count a repair for each host that the plan updates, where the engine sees no change.
+    """Raise `repairs` for each host that the plan updates, and whose other inputs stay the same.
 
     `state` is None if it cannot be read.
     """
@@ -87,7 +89,7 @@ def with_repairs(context: RunContext, state: StackState | None) -> RunContext:
         change.resource.host for change in context.changes.updated if change.live.is_observed
     }
     if state is None:
-        # The last counts are unknown, but none of them is the present time.
+        # The old counts are unknown. The present time differs from each, so it forces the update.
         return replace(context, repairs=dict.fromkeys(updated, context.snapshot.now))
     updated &= state.resources.keys()
     if not updated:

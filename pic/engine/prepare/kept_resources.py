@@ -1,11 +1,12 @@
 """Leaves out of a deployment the resources that the engine must not touch.
 
-The engine would wait for the end of a deletion that Kubernetes has begun, or write to an object
-that is about to go. And it would fail to delete an object that someone has taken over since pic
-made it. So such an object stays declared exactly as the state has it, for which the engine makes no
-call, until a run finds it gone. An object that the state does not have is not declared at all.
-A DNS record stays in the same way while another stack with our id has it too, and so does all of a
-target that the run has not read.
+The engine makes no call for a resource that is declared exactly as the state has it. So pic
+declares these resources in that way, or not at all if the state lacks them:
+
+- An object that Kubernetes is deleting. The engine would wait for it, or write to it in vain.
+- An object that someone has taken over. The engine would try to delete it, and fail.
+- A DNS record that another stack with our id has too.
+- Everything in a target that the run has not read.
 """
 
 from collections.abc import Collection, Mapping
@@ -36,16 +37,17 @@ def with_kept_resources(
     Args:
         context: The snapshot and the plan of the run.
         state: The state as it was stored.
-        refreshes: Whether the engine refreshes first. To declare an object that someone has taken
-            over would then put our labels back, so the hook before a delete has to protect it.
+        refreshes: Whether the engine refreshes first. An object that someone has taken over is then
+            not declared, or it would get our labels back. A hook prevents its deletion instead.
     """
     context = _with_kept_hosts(without_unread(context, state), state, refreshes=refreshes)
-    # With the live address, since the other stack with this id may have changed it.
+    # A shared record gets its live address, since the other stack may have changed that.
     shared = {
         name: replace(state.records[name], ip=live.ip)
         for name, live in find_shared_records(context, state).items()
     }
-    # The engine would report these as deleted, although their lines wait for pic:piholeTakeOver.
+    # These records bear the former cluster's marker, and stay until `pic:piholeTakeOver` names
+    # them. If they were not declared, the engine would wrongly report them as deleted.
     of_old_cluster = (
         make_record_id(record)
         for record in context.snapshot.records or ()
@@ -186,10 +188,9 @@ def _find_disowned_objects(context: RunContext, state: StackState) -> Mapping[st
 def find_unmanaged_urns(context: RunContext, state: StackState) -> list[str]:
     """Return the URNs that stand for no resource of this stack in Pangolin.
 
-    A take-over has imported one and not finished, or someone has given it another niceId, and
-    nothing asks for it. Or it is the old name of a renamed host.
-
-    They only have to leave the state. Where pic does not drive the engine, the provider sees to it.
+    Such a URN is the old name of a renamed host. Or no source asks for its resource, which lacks
+    our marker after an unfinished take-over or an edit of its niceId. `pic up` drops these URNs
+    from the state, and deletes nothing. In a plain `pulumi up`, the provider does that.
     """
     unmarked = [
         name

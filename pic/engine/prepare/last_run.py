@@ -1,4 +1,8 @@
-"""Compares a run with the last deployment, by the stack outputs alone."""
+"""Compares a run with the last deployment, by the outputs which that deployment has exported.
+
+In a large stack, `pic up` gives the engine only the changed hosts, which is a *targeted* pass.
+After `pic:fullHours` of such passes, a *full* pass gives it all hosts again, as a check.
+"""
 
 from collections.abc import Mapping
 from datetime import timedelta
@@ -15,15 +19,15 @@ from pic.run import fingerprint
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 
-# Outputs of a stack: the serials of the register, and when the first targeted pass since the last
-# full one was.
+# This output has the version number of each ConfigMap of the register.
 SERIALS = "register"
+# This output says since when all passes have been targeted. A full pass clears it.
 SINCE = "targetedSince"
 _DOUBTFUL = frozenset({OwnerKind.STRANGER, OwnerKind.FOREIGN})
 
 
 def is_unchanged(context: RunContext, outputs: Raw) -> bool:
-    """Say whether everything is as the last deployment declared it, under the same conditions."""
+    """Say whether a run would declare what the last one did, with the same settings and version."""
     if context.changes.needs_run:
         return False
     deployment = {
@@ -34,7 +38,7 @@ def is_unchanged(context: RunContext, outputs: Raw) -> bool:
     }
     wanted = fingerprint.build_outputs(context)
     if context.lacks_hosts:
-        # Without a response from Pangolin, its hosts are in no plan, and stay as they are.
+        # Pangolin has not answered, so the plan has no hosts, and its digest cannot be compared.
         has_same_holds = outputs.get(fingerprint.HELD) == fingerprint.list_held(context)
         return has_same_holds and deployment["deployed"] == wanted["deployed"]
     is_repaired = outputs.get(fingerprint.DEEP_READ) == fingerprint.get_deep_read_time(context.plan)
@@ -74,13 +78,13 @@ def parse_serials(outputs: Raw) -> Mapping[str, int]:
 
 
 def compute_full_pass_time(since: object, settings: Settings) -> str:
-    """Return when a full pass is due, in RFC 3339, by the output `SINCE`; empty for never."""
+    """Return when a full pass is due; empty for never. `since` is the output `SINCE`."""
     hours = timedelta(hours=min(settings.full_hours, 24 * 365))
     return format_time(parse_time(as_str(since)) + hours) if since else ""
 
 
 def is_full_pass_due(context: RunContext, outputs: Raw) -> bool:
-    """Say whether targeted passes have gone unchecked for `pic:fullHours`."""
+    """Say whether all passes of the last `pic:fullHours` have been targeted."""
     due = compute_full_pass_time(outputs.get(SINCE), context.settings)
     return bool(due) and parse_time(due) <= parse_time(context.snapshot.now)
 

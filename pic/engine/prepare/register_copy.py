@@ -73,7 +73,7 @@ def find_old_cluster_buckets(context: RunContext, state: StackState) -> frozense
 
 
 def recover_entries(context: RunContext, state: StackState) -> tuple[RunContext, Register]:
-    """Return a context with the record of writes for the recovered entries, and these entries.
+    """Return a context that knows which old writes are confirmed, and the recovered entries.
 
     Raises:
         RefusedError: The run would delete the former register, and write no new one.
@@ -93,7 +93,7 @@ def recover_entries(context: RunContext, state: StackState) -> tuple[RunContext,
     before = context.snapshot.writes.get(label, NO_WRITES)
     noted = failures.read_writes(former).get(label, NO_WRITES)
     noted = noted.with_failed(failures.read(former).get(label, ()))
-    # Kubernetes deletes the record with a register. The state knows which writes have ended.
+    # The record of writes is lost with its register, but the state knows which writes have ended.
     made = {
         host for host, resource in state.resources.items() if resource.urn not in state.unfinished
     }

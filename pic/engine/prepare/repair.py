@@ -39,7 +39,7 @@ REMOVING_STEPS = (
 
 
 def build_pangolin_inputs(context: RunContext) -> Mapping[str, Raw]:
-    """Return the inputs in Pangolin itself of the hosts that `find_stale_urns` asks about."""
+    """Return the argument `declared` of `find_stale_urns`, for just the hosts that it needs."""
     settings = context.settings
     if not settings.capabilities.direct:
         return {}
@@ -126,7 +126,7 @@ def find_stale_urns(
 def find_overwritten_credentials(
     state: StackState, published: Published | None
 ) -> dict[str, list[str]]:
-    """Return the credentials of pic to which others have given a value, by Pulumi name."""
+    """Return the passwords and the like that pic has set and others have replaced, by host."""
     live = {row.id: row.credential_ids for row in (published.resources if published else ())}
     found = {
         name: [
@@ -219,7 +219,7 @@ class Untracked:
         return replace(plan, records=(*plan.records, *self.records))
 
     def make_notices(self) -> Iterator[Notice]:
-        """Yield a notice for each resource, for a program, which needs two runs to delete it."""
+        """Yield a notice for each resource, since `pulumi up` needs two runs to delete it."""
         for live in self.resources:
             yield _make_orphan_notice(Ref(KIND, live.namespace, live.name), live.host)
         for record in self.records:
@@ -257,8 +257,8 @@ def _make_orphan_notice(about: Ref, host: str) -> Notice:
 def with_imported_hosts(plan: Plan, untracked: Sequence[LiveResource], state: StackState) -> Plan:
     """Return a plan that imports untracked hosts, so that the engine can delete them afterwards.
 
-    Each gets the Pulumi name of its host if that is free. Then the resource that replaces it
-    waits for the next pass.
+    Each is imported under the name of its host, unless the state has that name. A planned resource
+    with the same name then has to wait for the next pass.
     """
     taken = set(state.resources)
     declared = {resource.host: resource for resource in plan.resources}

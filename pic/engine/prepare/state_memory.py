@@ -1,6 +1,6 @@
 """Reads from the engine's state the entries that the register lacks, and plans again with them.
 
-The state knows which objects the stack made, and it is where tenants cannot write.
+The state can be trusted, because it has what the stack has made, and tenants cannot write to it.
 """
 
 from collections.abc import Iterator, Mapping
@@ -57,9 +57,10 @@ def replan_with_state(context: RunContext, state: StackState, outputs: Raw) -> R
 
 
 def _find_written_serials(outputs: Raw, state: StackState, label: str) -> Mapping[str, int]:
-    """Return the serials that a run has written, and not only planned as under `--target`."""
+    """Return the version of each ConfigMap of the register that the last run has really written."""
     planned = parse_serials(outputs)
-    # Otherwise the outputs count, since a refresh copies a restored backup into the state.
+    # After a complete run, the outputs count, since a refresh may have put an old backup into the
+    # state. After `pulumi up --target`, they may be ahead of what was written.
     if outputs.get(DIGEST) != "":
         return planned
     copy = register.read(state.config_maps).get(label)
@@ -71,8 +72,8 @@ def _find_written_serials(outputs: Raw, state: StackState, label: str) -> Mappin
 
 def _build_host_entries(state: StackState, published: Published) -> Iterator[HostEntry]:
     for name, resource in state.resources.items():
-        # A refresh may have read an object whose host someone edited, or removed: the register has
-        # a key for each host, and the API server refuses an empty one. The name stays.
+        # The host comes from the resource's name, which nobody else can change. Its inputs may have
+        # an edited or empty host after a refresh.
         host = name.partition("/")[0]
         yield load_urn_target(resource.urn).build_host_entry(host, resource, published)
 

@@ -1,7 +1,7 @@
 """Protects a register that pic may not list: no run deletes or overwrites it.
 
-A deployment plans with the copy in the state, and declares that copy, for which the engine makes no
-write. A run that could not leave the register alone is refused.
+The state has a copy of the register. A deployment plans with that copy, and declares it unchanged,
+so that the engine writes nothing. If the state cannot be read either, pic refuses the run.
 """
 
 from collections.abc import Sequence
@@ -44,11 +44,15 @@ def with_kept_register(context: RunContext, state: StackState) -> RunContext:
 
 
 def without_inferred(context: RunContext, state: StackState) -> RunContext:
-    """Keep inferred hosts and records out of the state, since no register can note that doubt."""
+    """Leave out of the plan each host and record that pic knows only by its marker.
+
+    Its owner is a guess, and only the register can note that. If it were in the state, later runs
+    would take the guess for a fact.
+    """
     plan = context.plan
     memory = context.memory
     changes = context.changes
-    # Such a host may still need a block. Such a record would only get this cluster's marker.
+    # What the state has must stay, or the engine would delete it. A host to write may need a block.
     needed = {*state.resources, *state.records, *(resource.host for resource in changes.written)}
 
     def is_left_out(name: str, owners: Sequence[Owner]) -> bool:
@@ -69,10 +73,10 @@ def without_inferred(context: RunContext, state: StackState) -> RunContext:
 
 
 def compute_due_serials(declarations: Sequence[Declaration]) -> dict[str, int]:
-    """Return the serials that kept buckets would have if the run had written them.
+    """Return the version numbers that the register's ConfigMaps would have after a write.
 
-    With these in the outputs, the first run that may list the register again finds it stale, and
-    adds from the state the hosts and records that were deployed meanwhile.
+    The run exports these, although it writes no register. Once pic may list the register again, it
+    therefore finds it out of date, and adds from the state what was deployed meanwhile.
     """
     copies = register.read([declaration.inputs for declaration in declarations]).values()
     return {digit: bucket.serial + 1 for copy in copies for digit, bucket in copy.buckets.items()}
