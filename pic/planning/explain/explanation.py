@@ -33,12 +33,7 @@ from pic.planning.explain.host_index import (
     group_by_host,
     make_planned_action,
 )
-from pic.planning.host_views import (
-    NO_VIEW,
-    HostState,
-    HostView,
-    build_host_views,
-)
+from pic.planning.host_views import NO_VIEW, HostState, HostView, build_host_views
 from pic.planning.hosts.backends.routes import Routes
 from pic.planning.hosts.claims import Claim, ClaimedHost, DomainBasis
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts

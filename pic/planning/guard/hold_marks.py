@@ -27,9 +27,7 @@ from pic.model.stored_marks import round_ratio, sort_marks
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
 from pic.planning.guard.approval.hashed_values import list_proxy_tokens
-from pic.planning.guard.auto_approval.objections import (
-    PlainObjection,
-)
+from pic.planning.guard.auto_approval.objections import PlainObjection
 from pic.planning.guard.kinds import GuardedChange
 from pic.planning.guard.subjects import Subject
 from pic.planning.hosts import logins

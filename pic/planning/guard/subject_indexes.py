@@ -24,11 +24,7 @@ from pic.model.plan import LiveRecord, LiveResource, Record, Resource, make_reco
 from pic.model.register import GoneBy, HostEntry, RecordEntry, hash_source
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
-from pic.planning.guard.subjects import (
-    HostSubject,
-    RecordSubject,
-    Subject,
-)
+from pic.planning.guard.subjects import HostSubject, RecordSubject, Subject
 from pic.planning.hosts import stack_conflicts
 from pic.planning.ownership import conflicts, markers, moves
 from pic.planning.ownership.inventory import Inventory

@@ -30,14 +30,8 @@ from pic.model.writes import NO_WRITES
 from pic.planning.ownership.later_format import check_format
 from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.member_ids import MemberIndex
-from pic.planning.ownership.memory import (
-    NO_REGISTER,
-    Memory,
-)
-from pic.planning.ownership.other_stacks import (
-    Entry,
-    find_other_stacks,
-)
+from pic.planning.ownership.memory import NO_REGISTER, Memory
+from pic.planning.ownership.other_stacks import Entry, find_other_stacks
 from pic.planning.ownership.owner_kinds import USABLE, OwnerKind, Ownership
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings

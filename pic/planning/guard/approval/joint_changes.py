@@ -12,9 +12,7 @@ has the digests of all held changes of its host.
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from pic.model.decisions import (
-    get_remembered_resource,
-)
+from pic.model.decisions import get_remembered_resource
 from pic.planning.guard import kinds
 from pic.planning.guard.approval.hashed_values import list_proxy_tokens
 from pic.planning.guard.kinds import REMOVALS, GuardedChange

@@ -30,10 +30,7 @@ from pic.model.access_control.widening import (
     is_admitted,
     restrict_policy,
 )
-from pic.model.decisions import (
-    Blocked,
-    Declared,
-)
+from pic.model.decisions import Blocked, Declared
 from pic.model.formats import SWITCH_IMPLIED, SWITCH_OFF, SWITCH_ON, Standing
 from pic.model.ingress import Ingress
 from pic.model.marks import FlagMark
@@ -49,11 +46,7 @@ from pic.planning.guard.auto_approval import (
 )
 from pic.planning.guard.auto_approval.access_annotations import BLOCK, SSO
 from pic.planning.guard.auto_approval.invitations import Invitations
-from pic.planning.guard.auto_approval.objections import (
-    MOST_LOGINS,
-    Objection,
-    PlainObjection,
-)
+from pic.planning.guard.auto_approval.objections import MOST_LOGINS, Objection, PlainObjection
 from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject

@@ -17,17 +17,12 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pic.model.access_control.policy import AccessPolicy
-from pic.model.decisions import (
-    Blocked,
-    Declared,
-)
+from pic.model.decisions import Blocked, Declared
 from pic.model.plan import Resource
 from pic.model.register import Barrier
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
-from pic.planning.guard.auto_approval.objections import (
-    PlainObjection,
-)
+from pic.planning.guard.auto_approval.objections import PlainObjection
 from pic.planning.guard.findings.openness import Openness, measure_openness
 from pic.planning.guard.kinds import GuardedChange
 from pic.planning.guard.subject_indexes import HostSubjects

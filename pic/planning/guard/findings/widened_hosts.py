@@ -17,18 +17,8 @@ from dataclasses import dataclass, replace
 
 from pic.core import wording
 from pic.model.access_control.coverage import misses_login
-from pic.model.access_control.policy import (
-    LOGINS,
-    AccessLevel,
-    AccessPolicy,
-    Part,
-    opens_host,
-)
-from pic.model.access_control.widening import (
-    Widening,
-    find_widenings_to_approve,
-    restrict_policy,
-)
+from pic.model.access_control.policy import LOGINS, AccessLevel, AccessPolicy, Part, opens_host
+from pic.model.access_control.widening import Widening, find_widenings_to_approve, restrict_policy
 from pic.model.ingress import UNLISTED
 from pic.model.names import GATEWAY
 from pic.model.notices import Notice, Reason

@@ -6,9 +6,7 @@ change no decision, and not the digest, which is the hash with which the user ap
 
 from dataclasses import dataclass
 
-from pic.model.decisions import (
-    Fate,
-)
+from pic.model.decisions import Fate
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

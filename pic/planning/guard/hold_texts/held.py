@@ -13,15 +13,7 @@ from dataclasses import replace
 from typing import assert_never
 
 from pic.core import wording
-from pic.model.decisions import (
-    Absent,
-    Blocked,
-    Closed,
-    Exposed,
-    Unpublished,
-    Untouched,
-    Waiting,
-)
+from pic.model.decisions import Absent, Blocked, Closed, Exposed, Unpublished, Untouched, Waiting
 from pic.model.notices import Held, Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.planning import block_texts

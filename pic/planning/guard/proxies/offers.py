@@ -21,9 +21,7 @@ from pic.planning.guard.kinds import ProxyExposure
 from pic.planning.guard.proxies.exposures import Exposures
 from pic.planning.guard.rules.cases import GuardRun
 from pic.planning.hosts.proxies import exposure
-from pic.planning.hosts.proxies.virtual_hosts import (
-    VirtualHost,
-)
+from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 from pic.planning.notice_log import ReachedThrough
 
 

@@ -11,9 +11,7 @@ from pic.planning.guard.proxies.unapproved import ExposedItem, Unapproved, selec
 from pic.planning.guard.rules.cases import GuardRun
 from pic.planning.hosts import reached
 from pic.planning.hosts.proxies import strangers
-from pic.planning.hosts.proxies.virtual_hosts import (
-    VirtualHost,
-)
+from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 
 
 def select_tokens_to_keep(

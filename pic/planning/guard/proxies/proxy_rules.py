@@ -11,12 +11,7 @@ from collections.abc import Collection
 from dataclasses import replace
 from typing import TypeVar
 
-from pic.model.decisions import (
-    Blocked,
-    Declared,
-    Fate,
-    Unpublished,
-)
+from pic.model.decisions import Blocked, Declared, Fate, Unpublished
 from pic.model.notices import Reason, Verdict
 from pic.model.plan import Resource
 from pic.model.register import ProxyEntry
@@ -30,9 +25,7 @@ from pic.planning.guard.rules.holds import UNWRITABLE
 from pic.planning.guard.rules.temporary_blocks import make_block
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts.proxies import exposure
-from pic.planning.hosts.proxies.virtual_hosts import (
-    VirtualHost,
-)
+from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 
 _FateT = TypeVar("_FateT", bound=Declared | Unpublished)
 

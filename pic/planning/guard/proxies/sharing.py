@@ -26,9 +26,7 @@ from pic.planning.guard.proxies.unapproved import Unapproved
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts.proxies import strangers
-from pic.planning.hosts.proxies.virtual_hosts import (
-    VirtualHost,
-)
+from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 from pic.planning.ownership import moves
 from pic.planning.ownership.plan_request import PlanRequest
 

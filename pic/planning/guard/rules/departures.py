@@ -3,13 +3,7 @@
 from dataclasses import replace
 
 from pic.model import serialise
-from pic.model.decisions import (
-    Absent,
-    Closed,
-    Declared,
-    Fate,
-    Untouched,
-)
+from pic.model.decisions import Absent, Closed, Declared, Fate, Untouched
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import GoneBy, HostEntry
 from pic.planning.guard import kinds

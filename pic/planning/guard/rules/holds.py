@@ -18,14 +18,7 @@ from pic.model.access_control.widening import (
     find_widenings_to_approve,
     restrict_policy,
 )
-from pic.model.decisions import (
-    Absent,
-    Blocked,
-    Fate,
-    Unpublished,
-    Waiting,
-    make_planned_fate,
-)
+from pic.model.decisions import Absent, Blocked, Fate, Unpublished, Waiting, make_planned_fate
 from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.planning.guard import kinds

@@ -9,14 +9,7 @@ annotations ask for.
 from collections.abc import Iterable
 from dataclasses import replace
 
-from pic.model.decisions import (
-    Blocked,
-    Declared,
-    Fate,
-    Untouched,
-    Waiting,
-    get_declared_resource,
-)
+from pic.model.decisions import Blocked, Declared, Fate, Untouched, Waiting, get_declared_resource
 from pic.model.plan import Plan
 from pic.planning.changes import compute_changes
 from pic.planning.guard.rules.cases import HostCase

@@ -6,11 +6,7 @@ from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.model.access_control import unmanaged
 from pic.model.access_control.policy import OPEN
-from pic.model.decisions import (
-    Blocked,
-    Declared,
-    Fate,
-)
+from pic.model.decisions import Blocked, Declared, Fate
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Resource
 from pic.model.resource_types import KIND

@@ -9,11 +9,7 @@ from dataclasses import replace
 
 from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.access_control.rule_lists import Rules
-from pic.model.decisions import (
-    Blocked,
-    Fate,
-    Waiting,
-)
+from pic.model.decisions import Blocked, Fate, Waiting
 from pic.model.notices import NO_STOP, Reason
 from pic.model.plan import LiveResource, Resource
 from pic.planning.desired import Narrowed

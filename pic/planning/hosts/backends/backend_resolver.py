@@ -14,13 +14,7 @@ from pic.core import wording
 from pic.core.text import describe_unfilled
 from pic.model import names
 from pic.model.backends import SCHEME_ALIASES, UNKNOWN_PORT, Backend, HealthCheck
-from pic.model.ingress import (
-    IngressBackend,
-    ResourceBackend,
-    Service,
-    ServiceBackend,
-    ServicePort,
-)
+from pic.model.ingress import IngressBackend, ResourceBackend, Service, ServiceBackend, ServicePort
 from pic.model.notices import Problem, ProblemError, Reason
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.files import Absences

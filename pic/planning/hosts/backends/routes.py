@@ -13,12 +13,7 @@ from typing import NamedTuple, assert_never
 from pic.core import wording
 from pic.core.text import describe_unfilled
 from pic.model.backends import CLOSED_ADDRESS, Backend
-from pic.model.ingress import (
-    Ingress,
-    IngressBackend,
-    IngressPath,
-    PathType,
-)
+from pic.model.ingress import Ingress, IngressBackend, IngressPath, PathType
 from pic.model.notices import Notice, Problem, Reason
 from pic.model.serialise import rank_backend
 from pic.planning.hosts.backends.backend_resolver import (
