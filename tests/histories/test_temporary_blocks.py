@@ -447,3 +447,11 @@ def test_the_job_fails_for_a_mistaken_block_after_trouble_too(lab, trouble):
     assert (run.code, observe(lab)) == (6, "blocked")
     assert mentions(run.err.partition("the check of protections")[2], A, "blocked", "sso-role ")
     assert "no protection missing" not in run.out
+
+
+def test_a_hold_does_not_promise_to_end_the_block_for_an_invalid_value(lab):
+    deploy(lab, sso_roles="Ops")
+
+    (held,) = deploy(lab, sso_roles="Ops, Member", block_access="flase").report["held"]
+
+    assert "until you approve" not in held["reason"]

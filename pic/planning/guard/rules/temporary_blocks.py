@@ -163,7 +163,7 @@ def block_for_invalid_value(case: HostCase, fate: Fate) -> Fate:
     if resource.spec.policy.blocked:
         return fate
     access = effective_access.compute_policy_after(resource, host.current if host else None)
-    return make_block(case, resource, access, UNWRITABLE)
+    return make_block(case, resource, access, reason="")
 
 
 def warn_of_absent_login(case: HostCase, fate: Fate) -> None:
