@@ -160,6 +160,7 @@ def test_the_stack_exports_the_number_of_resources_their_digest_and_the_versions
         "told": [],
         "held": [],
         "register": {"7": 1.0, "c": 1.0},
+        "registerCopy": outputs["registerCopy"],
     }
     assert len(outputs["digest"]) == 64
 

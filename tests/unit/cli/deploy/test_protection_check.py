@@ -12,7 +12,6 @@ from pic.cli.deploy.deploying import NOTHING_TO_DO
 from pic.cli.project_files import pipeline_files, single_workflows
 from tests.histories import adapter, objects
 from tests.histories.luck import Luck
-from tests.histories.pangolin import DEVS
 from tests.histories.steps import Fail
 from tests.support import pipelines
 from tests.support.dashboard_rules import allow_path
@@ -278,7 +277,7 @@ def test_a_stack_that_names_neither_target_nor_tunnels_ends_with_2_until_it_has_
 
     with new_lab() as fresh:
         fresh.expose("wiki")
-        run = fresh.up(**unnamed, defaultTunnel="home")
+        run = fresh.up(**unnamed, resourceSchema="targets", defaultTunnel="home")
         assert (run.code, "pic:targets" in run.err) == (2, True)
 
 
@@ -368,7 +367,7 @@ def test_a_pangolin_that_answers_only_for_its_lists_fails_the_job(lab):
 def test_status_advises_a_full_run_only_if_the_schedule_lacks_the_flag(lab):
     lab.expose("team", sso_roles="Ops")
     run_schedule(lab)
-    lab.server.ask("POST", f"/resource/{lab.ids[host('team')]}/roles", {"roleIds": [DEVS]})
+    lab.server.store.targets_of(lab.ids[host("team")])[0]["priority"] = 999
     file = lab.site.folder / pipeline_files.find_single_workflow_path("github", "schedule", "prod")
     workflow = file.read_text().replace(FLAG, f"--state-namespace=pic {FLAG}")
 
