@@ -6,7 +6,7 @@ from pic.model.plan import Plan, Record, Resource
 from pic.model.spec import Spec
 from pic.planning.desired import Desired
 from pic.planning.host_statuses import decide_statuses
-from tests.support.statuses import with_statuses
+from tests.support.statuses import with_decisions, with_statuses
 
 HOST = "a.example.com"
 PLANNED = Resource(HOST, "red", "a", owners=(), labels={}, spec=Spec())
@@ -31,7 +31,7 @@ def hold(name):
     ],
 )
 def test_a_requested_host_has_one_state_in_each_target(plan, exposure, dns):
-    status = decide_statuses(Desired(obstacles={HOST: Stop()}), plan)[HOST]
+    status = decide_statuses(Desired(obstacles={HOST: Stop()}), with_decisions(plan))[HOST]
 
     assert (status.state, status.exposure, status.dns) == (exposure, exposure, dns)
 
