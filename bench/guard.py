@@ -21,10 +21,11 @@ from bench import guard_round
 from bench.errors import BenchError
 from bench.guard_round import STACK
 from pic.model.host_kinds import SCHEMA_API
-from pic.model.plan import Plan, Resource
+from pic.model.plan import Plan
 from pic.model.published import BaseDomain, PublicBackend, PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
 from pic.model.resource_types import FIELD_MANAGER
+from pic.model.resources import Resource
 from pic.run import plan_steps, stack_config
 from pic.run.stack_config import StackConfig
 from pic.settings import kinds

@@ -7,7 +7,7 @@ from pic.cluster import listing
 from pic.cluster.listing import Listing, Transport
 from pic.core.clock import Clock
 from pic.core.json_values import as_list, as_map
-from pic.model.plan import LiveResource
+from pic.model.resources import LiveResource
 from pic.settings.kinds import BY_NAME, RESOURCE
 from pic.snapshot.pangolin import parse_live_resource
 

@@ -13,9 +13,9 @@ from pic.core.text import (
     format_json,
 )
 from pic.model.knowledge import Basis, Knowledge
-from pic.model.plan import LiveResource
 from pic.model.ports import HostOrPort
 from pic.model.problems import HostProblem, Link, ReadyState, Risk, choose_worst_state
+from pic.model.resources import LiveResource
 from pic.planning.ownership.owner_kinds import OWN_KINDS, Ownership
 from pic.planning.sources.paths import choose_served_path
 from pic.report.layout.message_table import MessageRow, is_too_wide, render_rows

@@ -13,7 +13,8 @@ from pic.cluster.listing import NETWORKING, StatusError, Transport
 from pic.core.errors import ClusterError
 from pic.model.ingress import Ingress
 from pic.model.names import DNS_MANAGED_HOSTS, INGRESS, STATUS_MANAGER
-from pic.model.plan import LiveResource, Plan, Record, Resource, make_record_id
+from pic.model.plan import Plan
+from pic.model.resources import LiveResource, Record, Resource, make_record_id
 from pic.model.snapshot import Snapshot
 from pic.planning.sources import selection
 from pic.planning.sources.selection import is_ours

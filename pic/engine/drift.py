@@ -15,10 +15,10 @@ from pic.model import field_paths
 from pic.model.access_control.access import CREDENTIALS, Access
 from pic.model.access_control.secrets import Stamp
 from pic.model.host_kinds import OF_OPERATOR, HostKind
-from pic.model.plan import Family, FieldChange, LiveRecord, LiveResource, Resource
 from pic.model.problems import HostProblem
 from pic.model.published import DetailLevel, Published
 from pic.model.resource_id import ResourceId
+from pic.model.resources import Family, FieldChange, LiveRecord, LiveResource, Resource
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.report.plans.ingress_words import format_field_name, format_visible_value

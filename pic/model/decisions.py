@@ -11,8 +11,8 @@ from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import OPEN, AccessPolicy
 from pic.model.access_control.rule_lists import Rules
 from pic.model.marks import EntryMark
-from pic.model.plan import Record, Resource
 from pic.model.register import AccessAnnotations, Barrier, GoneBy, HostEntry
+from pic.model.resources import Record, Resource
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,7 +138,7 @@ NO_NOTES = EntryNotes()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Decision:
+class GuardDecision:
     """What a run does about the approvals of a host or a DNS record.
 
     Attributes:
@@ -155,7 +155,7 @@ class Decision:
 
 
 @dataclass(frozen=True, slots=True)
-class HostDecision(Decision):
+class HostDecision(GuardDecision):
     """What becomes of one host.
 
     Attributes:
@@ -175,7 +175,7 @@ class HostDecision(Decision):
 
 
 @dataclass(frozen=True, slots=True)
-class RecordDecision(Decision):
+class RecordDecision(GuardDecision):
     """What becomes of one DNS record.
 
     Attributes:

@@ -1,6 +1,6 @@
 """Defines the sources of hosts, such as Ingresses and HTTPRoutes, and related objects. No I/O.
 
-`pic.model.gateways` has the Gateways, and `pic.model.plan` the other values. Everything here is as
+`pic.model.gateways` has the Gateways, and `pic.model.resources` the hosts. Everything here is as
 the cluster or a manifest file has it: hosts and paths are not normalised, and a backend may not
 exist.
 """

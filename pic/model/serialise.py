@@ -10,7 +10,8 @@ from pic.model.access_control import access
 from pic.model.backends import Backend, serialise_route
 from pic.model.ingress import Owner
 from pic.model.notices import Held, Notice, Ref
-from pic.model.plan import Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Resource
 from pic.model.spec import Spec
 
 Json = dict[str, object]

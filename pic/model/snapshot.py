@@ -9,10 +9,6 @@ from pic.model.gateways import Gateway, Grant
 from pic.model.ingress import Ingress, IngressClass, Key, Middleware, Namespace, Service
 from pic.model.notices import Ref
 from pic.model.operators import CURRENT_CRD, Organization, Schema, Tunnel
-from pic.model.plan import (
-    LiveRecord,
-    LiveResource,
-)
 from pic.model.proxies import IngressRoute, ProxyRule
 from pic.model.published import Published
 from pic.model.read_failures import (
@@ -20,6 +16,7 @@ from pic.model.read_failures import (
     UnresponsiveTarget,
 )
 from pic.model.register import Register, StateMemory
+from pic.model.resources import LiveRecord, LiveResource
 from pic.model.servers import Server
 from pic.model.unused import Unused
 from pic.model.writes import Writes

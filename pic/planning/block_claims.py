@@ -9,7 +9,8 @@ from dataclasses import replace
 
 from pic.model.access_control.policy import Part
 from pic.model.knowledge import Basis
-from pic.model.plan import LiveResource, Plan
+from pic.model.plan import Plan
+from pic.model.resources import LiveResource
 from pic.planning.desired import Desired
 
 

@@ -11,7 +11,8 @@ from enum import StrEnum
 from pic.model.access_control.policy import AccessLevel, opens_host
 from pic.model.host_status import NO_STATUS, PlanState
 from pic.model.notices import Verdict
-from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource
+from pic.model.plan import OutsideChange, OutsideExposure
+from pic.model.resources import LiveResource, Resource
 from pic.planning.changes import Changes, Update
 
 # Digests name these two losses by their field, and reports by the protection.

@@ -8,7 +8,7 @@ from pic.model.access_control.coverage import Coverage, measure_coverage
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Notice, Problem, Ref, Stop
-from pic.model.plan import LiveResource, Record, Resource
+from pic.model.resources import LiveResource, Record, Resource
 
 
 class RefusedClaim(NamedTuple):

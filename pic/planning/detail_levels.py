@@ -12,9 +12,10 @@ from enum import Enum, auto
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import Part
 from pic.model.notices import Reason
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
 from pic.model.published import DetailLevel, Question
 from pic.model.resource_id import ResourceId
+from pic.model.resources import LiveResource, Resource
 from pic.model.serialise import hash_spec
 from pic.model.snapshot import Snapshot
 from pic.planning.ownership.memory import Memory

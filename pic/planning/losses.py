@@ -14,8 +14,9 @@ from pic.model.host_status import PlanState
 from pic.model.ingress import Key
 from pic.model.names import SERVICE
 from pic.model.notices import MOST_HOSTS, NO_STOP, Ignored, Notice, Reason, Ref, Stop
-from pic.model.plan import LiveResource, Plan
+from pic.model.plan import Plan
 from pic.model.register import hash_source
+from pic.model.resources import LiveResource
 from pic.planning import member_losses
 from pic.planning.desired import Desired
 from pic.planning.host_statuses import select_faults

@@ -15,9 +15,10 @@ from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
 from pic.model.formats import format_way_in
 from pic.model.ingress import Ingress
 from pic.model.notices import MOST_HOSTS, Ref
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
 from pic.model.published import Members
 from pic.model.register import hash_source
+from pic.model.resources import LiveResource, Resource
 from pic.planning.desired import Desired
 from pic.planning.guard.auto_approval import access_annotations, invitations, rollbacks
 from pic.planning.guard.rules.protectors import Protectors

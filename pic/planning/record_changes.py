@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from pic.model.plan import RECORD_ORDER, Family, LiveRecord, Record, make_record_id
+from pic.model.resources import RECORD_ORDER, Family, LiveRecord, Record, make_record_id
 from pic.planning.ownership import markers
 
 

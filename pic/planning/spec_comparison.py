@@ -8,7 +8,7 @@ from typing import TypeGuard
 
 from pic.model import field_paths, serialise
 from pic.model.backends import Backend
-from pic.model.plan import FieldChange
+from pic.model.resources import FieldChange
 from pic.model.serialise import Json
 from pic.model.spec import Spec
 from pic.planning.sources.paths import format_as_written, strip_added_groups

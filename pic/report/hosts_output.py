@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from pic.model.plan import LiveResource, Resource
+from pic.model.resources import LiveResource, Resource
 
 NAME = "hosts"
 # The access of a host whose change may have been made in part.

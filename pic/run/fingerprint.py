@@ -13,7 +13,8 @@ from pic.core.version import installed_version
 from pic.model import serialise
 from pic.model.access_control.policy import OPEN
 from pic.model.host_kinds import HostKind
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import LiveResource, Resource
 from pic.report import event_texts
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings

@@ -15,8 +15,8 @@ from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.text import make_visible
 from pic.model.notices import Ref
-from pic.model.plan import Resource
 from pic.model.published import PublicResource, Published
+from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import parse_site_list
 from pic.report.import_report import Entry, Import, Movability

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pic.model.plan import LiveResource
 from pic.model.register import RegisterStatus
+from pic.model.resources import LiveResource
 from pic.model.writes import NO_WRITES, Writes
 from pic.run.run_context import RunContext
 from pic.targets import registry as targets

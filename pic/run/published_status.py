@@ -7,10 +7,11 @@ from dataclasses import replace
 from pic.cluster import listing
 from pic.cluster.status import StatusReport
 from pic.core.json_values import MalformedError, Raw
-from pic.model.plan import LiveResource, Plan
+from pic.model.plan import Plan
 from pic.model.problems import Link, ReadyState
 from pic.model.published import DetailLevel, HostReading
 from pic.model.resource_id import ResourceId
+from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.run import plan_steps

@@ -14,10 +14,11 @@ from pic.core.errors import SettingsError, TargetError
 from pic.model.access_control.policy import refuses_everyone
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
 from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.register import StateMemory
 from pic.model.resource_id import ResourceId
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.decision_log import DecisionLog

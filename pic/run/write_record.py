@@ -22,9 +22,9 @@ from pic.model import names
 from pic.model.access_control import access
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.notices import Notice, Reason
-from pic.model.plan import LiveResource, Resource, make_record_id
 from pic.model.resource_id import ResourceId
 from pic.model.resource_types import FIELD_MANAGER
+from pic.model.resources import LiveResource, Resource, make_record_id
 from pic.model.writes import BEGUN, NO_WRITES, Writes, make_unconfirmed_hash, parse_removals
 from pic.planning.ownership import unconfirmed_writes
 from pic.planning.ownership.memory import Memory

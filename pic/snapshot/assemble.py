@@ -14,10 +14,10 @@ from pic.model.access_control.secrets import Secret
 from pic.model.files import FilesRead
 from pic.model.ingress import UNLISTED, Deletion, Ingress
 from pic.model.operators import Schema
-from pic.model.plan import LiveRecord, LiveResource
 from pic.model.published import Published
 from pic.model.read_failures import UnresponsiveTarget
 from pic.model.register import Register
+from pic.model.resources import LiveRecord, LiveResource
 from pic.model.servers import Server
 from pic.model.snapshot import Snapshot
 from pic.settings.kinds import (

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
 from pic.model import field_paths, names, serialise
-from pic.model.plan import FieldChange, LiveResource, Resource
+from pic.model.resources import FieldChange, LiveResource, Resource
 from pic.model.spec import Spec, TunnelRef
 from pic.planning.spec_comparison import find_spec_changes
 

@@ -19,9 +19,9 @@ from pic.core.ip_addresses import normalise_ip
 from pic.core.json_values import MalformedError, Raw, as_str
 from pic.model.access_control.secrets import Secret, Stamp
 from pic.model.operators import Schema
-from pic.model.plan import LiveRecord, Maker
 from pic.model.published import Published
 from pic.model.read_failures import PANGOLIN_API, PIHOLE, UnresponsiveTarget
+from pic.model.resources import LiveRecord, Maker
 from pic.model.servers import Server
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources.unreadable import with_sources_only

@@ -18,9 +18,10 @@ from pic.core.json_values import Raw
 from pic.model.access_control.access import CREDENTIALS
 from pic.model.access_control.secrets import Secret
 from pic.model.operators import Schema
-from pic.model.plan import FieldChange, Plan
+from pic.model.plan import Plan
 from pic.model.published import Published
 from pic.model.register import parse_time
+from pic.model.resources import FieldChange
 from pic.planning.changes import Changes
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard

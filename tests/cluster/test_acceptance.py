@@ -12,7 +12,7 @@ from pic.cluster import listing
 from pic.cluster.listing import PANGOLIN, StatusError, Transport
 from pic.core.errors import ClusterError
 from pic.model.operators import Schema
-from pic.model.plan import Resource
+from pic.model.resources import Resource
 from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import Settings
 from pic.snapshot import assemble

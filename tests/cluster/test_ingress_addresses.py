@@ -10,7 +10,8 @@ from dev.controlplane.api import Api
 from pic.cluster import write_backs
 from pic.cluster.listing import NETWORKING, Transport, connect
 from pic.cluster.write_backs import WriteBack
-from pic.model.plan import Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import Spec
 from pic.settings.kinds import INGRESS

@@ -16,7 +16,8 @@ from pic.engine import program
 from pic.engine.outcome.events import UNREGISTERED
 from pic.model.ingress import Owner
 from pic.model.names import STACK_LABEL
-from pic.model.plan import Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Resource
 from pic.model.spec import Spec
 from pic.run import fingerprint
 from pic.settings.parse import Settings

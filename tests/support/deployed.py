@@ -7,7 +7,8 @@ from pic.cluster.listing import Transport
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.names import make_labels
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import HttpConfig, Spec
 from pic.planning import changes as comparing

@@ -14,7 +14,7 @@ from pic.model.access_control.access import AccessRule
 from pic.model.access_control.policy import OPEN, Part
 from pic.model.backends import Backend
 from pic.model.ingress import UNLISTED
-from pic.model.plan import LiveResource, Plan
+from pic.model.plan import Plan
 from pic.model.published import (
     BaseDomain,
     Detail,
@@ -27,6 +27,7 @@ from pic.model.published import (
     Site,
 )
 from pic.model.resource_id import ResourceId
+from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot, Unreadable
 from pic.planning.guard.findings.verdicts import Verdicts
 from pic.run import plan_steps

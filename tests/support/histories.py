@@ -5,8 +5,8 @@ import json
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-from pic.model.plan import Resource
 from pic.model.resource_types import RECORD_TYPE
+from pic.model.resources import Resource
 from tests.support.deployed import TYPE, state_resource, urn
 
 START = 1_767_225_600  # 2026-01-01T00:00:00Z

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from pic.core.errors import FailureClass, PiholeError
-from pic.model.plan import LiveRecord
+from pic.model.resources import LiveRecord
 from pic.targets.pihole.client.protocol import RecordEdit
 
 

@@ -10,7 +10,7 @@ from threading import Thread
 import pytest
 
 from pic.core.errors import FailureClass, PiholeError
-from pic.model.plan import Family
+from pic.model.resources import Family
 from pic.targets.pihole.client.protocol import RecordEdit
 from tests.support.wording import says
 

@@ -5,7 +5,8 @@ from typing import Any
 
 from dev.gateway_api.objects import HOST, Object, parent
 from pic.model.host_kinds import SCHEMA_API
-from pic.model.plan import Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.decision_log import FullDecisionLog

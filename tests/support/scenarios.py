@@ -14,8 +14,8 @@ from pic.core.errors import PiholeError
 from pic.model.files import FilesRead, SkippedFile
 from pic.model.host_kinds import SCHEMA_API
 from pic.model.operators import Schema
-from pic.model.plan import LiveRecord, Maker
 from pic.model.read_failures import UnresponsiveTarget
+from pic.model.resources import LiveRecord, Maker
 from pic.model.snapshot import Snapshot
 from pic.planning.sources import credentials
 from pic.settings.parse import Settings

@@ -8,9 +8,10 @@ from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
 from pic.model.names import make_labels, make_object_name
 from pic.model.notices import Held, Verdict, format_approval_digests
-from pic.model.plan import LiveRecord, LiveResource, Plan
+from pic.model.plan import Plan
 from pic.model.register import HostEntry, RecordEntry, Register
 from pic.model.resource_id import ResourceId
+from pic.model.resources import LiveRecord, LiveResource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.planning.decision_log import DecisionLog

@@ -16,6 +16,7 @@ MAY_ASK = {
     "engine/prepare/kept_resources.py",
     "engine/prepare/repair.py",
     "planning/hosts/precedence.py",
+    "planning/ownership/host_entries.py",
     "planning/ownership/memory_builder.py",
     "planning/ownership/next_register.py",
     "planning/ownership/other_stacks.py",

@@ -21,7 +21,8 @@ from pic.core.text import format_count
 from pic.engine.declare import plan_messages
 from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outcome, describe_counts
 from pic.model.notices import Held, Level, Notice, Reason, format_approval_digests
-from pic.model.plan import LiveResource, Plan, make_record_id
+from pic.model.plan import Plan
+from pic.model.resources import LiveResource, make_record_id
 from pic.planning.block_claims import confirm_blocks
 from pic.planning.changes import Changes
 from pic.planning.classification import classify_changes, find_newly_public_hosts

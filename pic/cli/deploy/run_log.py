@@ -11,9 +11,10 @@ from dataclasses import dataclass, field
 from pic.engine.outcome.events import Failure, Outcome, parse_resource_name
 from pic.model.ingress import Ingress, Owner, parse_managed_hosts
 from pic.model.notices import Ref
-from pic.model.plan import LiveResource, Plan, Record, Resource, make_record_id
+from pic.model.plan import Plan
 from pic.model.register import RecordEntry
 from pic.model.resource_types import RECORD_TYPE, is_host
+from pic.model.resources import LiveResource, Record, Resource, make_record_id
 from pic.planning.changes import Changes
 from pic.run.plan_log import LogLine
 from pic.settings.targets import CAPABILITIES

@@ -13,7 +13,8 @@ from pic.core.ip_addresses import format_ip, unmap_ip
 from pic.core.resolver import Resolver
 from pic.core.text import format_count
 from pic.model.names import is_under
-from pic.model.plan import Family, Plan
+from pic.model.plan import Plan
+from pic.model.resources import Family
 from pic.report.findings import Finding, make_pass, make_skip, make_warning
 from pic.report.layout import groups
 from pic.settings.parse import Settings

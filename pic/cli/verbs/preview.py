@@ -18,7 +18,7 @@ from pic.engine.outcome.agreement import Preview
 from pic.engine.outcome.events import describe_counts
 from pic.engine.prepare import repair
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
-from pic.model.plan import make_record_id
+from pic.model.resources import make_record_id
 from pic.run.run_context import RunContext
 
 

@@ -13,7 +13,7 @@ from pic.cluster.deletions import fetch_current_object
 from pic.cluster.listing import StatusError, Transport
 from pic.core import envelope
 from pic.core.errors import ClusterError
-from pic.model.plan import LiveResource
+from pic.model.resources import LiveResource
 from pic.planning.sources import deletions
 
 # An object is named at the second poll that finds it going, since most go within a second.

@@ -23,7 +23,7 @@ from pulumi import (
 from pic.cluster import events
 from pic.cluster.events import EVENTS_A_RUN
 from pic.model.notices import Level
-from pic.model.plan import LiveRecord, Record, make_record_id
+from pic.model.resources import LiveRecord, Record, make_record_id
 from pic.planning.changes import Changes
 from pic.planning.record_changes import RecordChanges
 from pic.report.event_texts import EventText

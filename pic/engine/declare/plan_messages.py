@@ -8,7 +8,7 @@ from pic.core.text import make_visible
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.engine.prepare.repair import Untracked
 from pic.model.notices import Level, Notice, Reason
-from pic.model.plan import make_record_id
+from pic.model.resources import make_record_id
 from pic.planning.changes import Changes
 from pic.planning.doubts import drop_doubts
 from pic.report.layout import groups, shares

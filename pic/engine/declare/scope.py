@@ -15,8 +15,9 @@ from pic.backend.state import STACK_TYPE, StackState
 from pic.core.json_values import as_str
 from pic.engine.outcome.events import UNCHANGED, Outcome, parse_resource_name
 from pic.engine.prepare.last_run import SINCE
-from pic.model.plan import Plan, make_record_id
+from pic.model.plan import Plan
 from pic.model.resource_types import RECORD_TYPE, REPAIRS, is_host
+from pic.model.resources import make_record_id
 from pic.run import fingerprint
 from pic.run.run_context import RunContext
 from pic.targets import registry as targets

@@ -20,8 +20,8 @@ from pic.core.errors import ClusterError, EngineError
 from pic.core.json_values import Raw, as_map, as_str
 from pic.engine.drive.engine import Engine
 from pic.engine.outcome.events import Outcome
-from pic.model.plan import LiveResource
 from pic.model.resource_types import KIND
+from pic.model.resources import LiveResource
 from pic.planning.changes import Changes
 from pic.run.run_context import RunContext
 from pic.settings.kinds import BY_NAME

@@ -20,8 +20,9 @@ from pic.engine.drive.passes import (
 )
 from pic.engine.outcome.events import Outcome
 from pic.engine.prepare import kept_resources, repair, unread
-from pic.model.plan import Plan, Record, make_record_id
+from pic.model.plan import Plan
 from pic.model.register import Register, RegisterStatus
+from pic.model.resources import Record, make_record_id
 from pic.planning import changes as comparing
 from pic.planning.changes import Changes
 from pic.planning.ownership import markers

@@ -25,7 +25,7 @@ from pic.engine.drive.engine import Engine
 from pic.engine.drive.preview import run_preview
 from pic.engine.outcome.events import AbortedError, DeployResult, Outcome
 from pic.engine.prepare import kept_resources, last_run, repair
-from pic.model.plan import make_record_id
+from pic.model.resources import make_record_id
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from pic.backend.state import StackState
 from pic.core.json_values import as_map
 from pic.model import field_paths
-from pic.model.plan import FieldChange
+from pic.model.resources import FieldChange
 from pic.model.spec import Spec
 from pic.planning.spec_comparison import align_backends, find_spec_changes, find_unequal_fields
 from pic.snapshot import register

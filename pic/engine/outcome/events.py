@@ -12,8 +12,8 @@ from pic.core import envelope
 from pic.core.errors import EngineError, FailureClass, PicError, TargetError
 from pic.core.json_values import MalformedError, Raw, as_map, as_str
 from pic.model.names import BUCKET_TYPE
-from pic.model.plan import make_record_id
 from pic.model.resource_types import KIND, RECORD_TYPE, is_host
+from pic.model.resources import make_record_id
 from pic.planning.changes import Changes
 from pic.targets import registry as targets
 from pic.targets.base.interface import Target

@@ -19,8 +19,8 @@ from pic.core.json_values import Raw, as_map, as_str
 from pic.core.text import format_count
 from pic.engine.outcome import differences
 from pic.engine.outcome.events import load_urn_target, parse_resource_name
-from pic.model.plan import FieldChange, Resource
 from pic.model.register import HostEntry
+from pic.model.resources import FieldChange, Resource
 from pic.model.spec import Spec
 from pic.planning import spec_comparison
 from pic.planning.explain.past import (

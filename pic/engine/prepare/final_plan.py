@@ -18,7 +18,7 @@ from pic.engine.prepare import (
     state_memory,
     unread_register,
 )
-from pic.model.plan import LiveResource
+from pic.model.resources import LiveResource
 from pic.planning.guard import refusals as guard
 from pic.run.run_context import (
     RunContext,

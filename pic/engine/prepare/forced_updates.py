@@ -13,7 +13,7 @@ from dataclasses import replace
 
 from pic.backend.state import StackState, StateResource
 from pic.core.json_values import as_int
-from pic.model.plan import LiveResource, Resource
+from pic.model.resources import LiveResource, Resource
 from pic.model.writes import NO_WRITES
 from pic.run import plan_steps
 from pic.run.run_context import RunContext

@@ -21,7 +21,7 @@ from pic.engine.prepare import unread
 from pic.model.ingress import Deletion
 from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveRecord, LiveResource, make_record_id
+from pic.model.resources import LiveRecord, LiveResource, make_record_id
 from pic.planning.ownership.markers import UNPROVEN
 from pic.planning.ownership.owner_kinds import OWN_KINDS, OwnerKind
 from pic.planning.sources.deletions import describe_deletion

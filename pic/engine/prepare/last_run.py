@@ -8,12 +8,12 @@ from collections.abc import Mapping
 from datetime import timedelta
 
 from pic.core.json_values import Raw, as_int, as_list, as_map, as_str
-from pic.model.plan import make_record_id
 from pic.model.register import (
     RegisterStatus,
     format_time,
     parse_time,
 )
+from pic.model.resources import make_record_id
 from pic.planning.ownership.owner_kinds import OwnerKind
 from pic.run import fingerprint
 from pic.run.run_context import RunContext

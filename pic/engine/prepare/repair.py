@@ -16,9 +16,10 @@ from pic.engine.outcome.events import Outcome
 from pic.model import serialise
 from pic.model.access_control.access import CREDENTIALS
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveRecord, LiveResource, Plan, Record, Resource, make_record_id
+from pic.model.plan import Plan
 from pic.model.published import Published
 from pic.model.resource_types import KIND
+from pic.model.resources import LiveRecord, LiveResource, Record, Resource, make_record_id
 from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.ownership.inventory import make_live_form

@@ -13,9 +13,9 @@ from pic.core.json_values import Raw
 from pic.engine.outcome.events import load_urn_target
 from pic.engine.prepare import register_copy
 from pic.engine.prepare.last_run import parse_serials
-from pic.model.plan import make_record_id
 from pic.model.published import Published
 from pic.model.register import HostEntry, RecordEntry, StateMemory
+from pic.model.resources import make_record_id
 from pic.run import run_context
 from pic.run.run_context import RunContext
 from pic.snapshot import register

@@ -11,7 +11,7 @@ from pic.backend.state import StackState
 from pic.core.errors import RefusedError
 from pic.model import names
 from pic.model.ingress import Owner
-from pic.model.plan import make_record_id
+from pic.model.resources import make_record_id
 from pic.run.run_context import RunContext
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings

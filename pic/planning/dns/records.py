@@ -13,8 +13,8 @@ from pic.core.remedies import Deploy, Set
 from pic.model.ingress import Ingress
 from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Notice, Problem, Reason, Ref
-from pic.model.plan import RECORD_ORDER, Family, LiveRecord, Maker, Record, make_record_id
 from pic.model.register import RecordEntry, RegisterStatus
+from pic.model.resources import RECORD_ORDER, Family, LiveRecord, Maker, Record, make_record_id
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired, RefusedClaim
 from pic.planning.dns import stack_conflicts

@@ -18,7 +18,7 @@ from pic.model import names
 from pic.model.ingress import Ingress, Owner, parse_managed_hosts
 from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise_host
 from pic.model.notices import Problem, Reason
-from pic.model.plan import Family, LiveRecord, Record
+from pic.model.resources import Family, LiveRecord, Record
 from pic.model.servers import parse_host
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import RefusedClaim

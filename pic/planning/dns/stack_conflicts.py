@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from pic.model.notices import Problem, Reason
-from pic.model.plan import LiveRecord, Record, make_record_id
+from pic.model.resources import LiveRecord, Record, make_record_id
 from pic.planning.ownership import conflicts
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import has_lost_conflict

@@ -21,7 +21,8 @@ from pic.model.notices import (
     Stop,
     choose_best_ending,
 )
-from pic.model.plan import Plan, Record, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Record, Resource
 from pic.model.snapshot import Unreadable
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.desired import group_refusals_by_source

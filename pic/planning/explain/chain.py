@@ -15,9 +15,9 @@ from pic.model.access_control.policy import Part
 from pic.model.endpoints import Endpoints
 from pic.model.knowledge import Basis
 from pic.model.notices import Ending, Level, Reason, Stop
-from pic.model.plan import LiveResource
 from pic.model.problems import HostProblem, Link, ReadyState, State
 from pic.model.published import Published
+from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot
 from pic.planning.explain import proxy_steps, readings
 from pic.planning.explain.explanation import Explanation

@@ -17,9 +17,10 @@ from pic.model.host_status import PlanState
 from pic.model.ingress import Ingress, Key
 from pic.model.names import DNS_PREFIX, DNS_REGISTER, SERVICE, normalise_or_keep
 from pic.model.notices import Ending, Held, HostOutcome, Notice, Ref, SourceAccount, Stop, Verdict
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
 from pic.model.ports import HostOrPort
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.block_claims import find_deployed_blocks
 from pic.planning.changes import Changes

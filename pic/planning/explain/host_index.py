@@ -9,7 +9,8 @@ from typing import NamedTuple, TypeVar
 from pic.model.ingress import Ingress, Key
 from pic.model.names import SERVICE, normalise_or_keep
 from pic.model.notices import Ending, HostOutcome, SourceAccount
-from pic.model.plan import Family, LiveResource, Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Family, LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.classification import Action, HostChange, classify_changes

@@ -9,8 +9,8 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
 from pic.core import wording
-from pic.model.plan import FieldChange, Resource
 from pic.model.register import AnyEntry, GoneBy, HostEntry, Register
+from pic.model.resources import FieldChange, Resource
 
 
 class What(StrEnum):

@@ -6,9 +6,9 @@ from dataclasses import replace
 from pic.model.ingress import ServiceBackend
 from pic.model.names import SERVICE
 from pic.model.notices import Ending
-from pic.model.plan import LiveResource
 from pic.model.problems import Link, State
 from pic.model.proxies import FilterKind
+from pic.model.resources import LiveResource
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.services import Services
 from pic.planning.explain.steps import LinkResult, Step, make_suspect_step

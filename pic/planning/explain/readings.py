@@ -5,8 +5,8 @@ from collections.abc import Iterable
 from pic.core.text import format_duration
 from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.knowledge import Knowledge
-from pic.model.plan import LiveResource
 from pic.model.register import parse_time
+from pic.model.resources import LiveResource
 
 _JUST_NOW = 60  # seconds, because reading takes time
 

@@ -21,8 +21,8 @@ from typing import assert_never
 
 from pic.model.marks import EntryMark, FlagMark, LimitMark
 from pic.model.notices import Verdict
-from pic.model.plan import Record, Resource
 from pic.model.register import AnyEntry
+from pic.model.resources import Record, Resource
 from pic.model.stored_marks import round_ratio, sort_marks
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds

@@ -20,8 +20,8 @@ from pic.model.access_control.widening import Widening
 from pic.model.host_kinds import HostKind
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Ref, Verdict
-from pic.model.plan import Record, Resource
 from pic.model.register import Barrier
+from pic.model.resources import Record, Resource
 from pic.model.servers import Server
 from pic.model.spec import Spec
 from pic.planning.desired import Cause

@@ -16,8 +16,8 @@ from pic.model.access_control.access import NO_ACCESS, as_json
 from pic.model.access_control.policy import OPEN
 from pic.model.decisions import EntryNotes, Exposed, HostDecision, RecordDecision
 from pic.model.notices import Problem, Reason
-from pic.model.plan import Record, Resource, make_record_id
 from pic.model.register import AnyEntry, Bucket, HostEntry, RecordEntry, choose_bucket
+from pic.model.resources import Record, Resource, make_record_id
 from pic.planning.desired import Desired, RefusedClaim
 from pic.planning.guard.auto_approval import invitations
 from pic.planning.guard.auto_approval.explicit_edits import ExplicitEdits

@@ -20,8 +20,8 @@ from pic.model.access_control.access import CREDENTIALS
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Ignored
-from pic.model.plan import LiveRecord, LiveResource, Record, Resource, make_record_id
 from pic.model.register import GoneBy, HostEntry, RecordEntry, hash_source
+from pic.model.resources import LiveRecord, LiveResource, Record, Resource, make_record_id
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
 from pic.planning.guard.subjects import HostSubject, RecordSubject, Subject

@@ -21,10 +21,10 @@ from pic.model.access_control.access import Access
 from pic.model.access_control.policy import AccessPolicy, Part
 from pic.model.access_control.secrets import Stamp
 from pic.model.notices import Ref
-from pic.model.plan import LiveRecord, LiveResource, Record, Resource
 from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.resource_types import KIND
+from pic.model.resources import LiveRecord, LiveResource, Record, Resource
 from pic.model.spec import Spec
 from pic.planning.hosts import cut_lists, effective_access
 from pic.planning.ownership import moves, write_notes

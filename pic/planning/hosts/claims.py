@@ -16,8 +16,8 @@ from pic.model.access_control.access import NO_ACCESS
 from pic.model.ingress import Ingress, IngressPath, Key, Rule
 from pic.model.notices import Notice, Problem, Reason, Stop
 from pic.model.operators import Organization
-from pic.model.plan import LiveResource, Resource
 from pic.model.ports import HostOrPort
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Unreadable
 from pic.model.spec import TunnelRef
 from pic.planning.desired import ProtectionRequest, RefusedClaim, RequestedAccess

@@ -15,8 +15,8 @@ from pic.model.access_control.access import DENY, NO_ACCESS, Access, parse_rule
 from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
 from pic.model.access_control.rule_lists import RuleAdded
 from pic.model.access_control.widening import WayInAdded, Widening, is_admitted
-from pic.model.plan import LiveResource
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource
 from pic.planning.hosts import effective_access
 
 

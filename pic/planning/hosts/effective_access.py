@@ -11,8 +11,8 @@ from pic.model.access_control.widening import (
     find_widenings,
     find_widenings_to_approve,
 )
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource, Resource
 
 
 def compute_live_policy(live: LiveResource) -> AccessPolicy:

@@ -12,7 +12,7 @@ from pic.model import serialise
 from pic.model.access_control.policy import AccessLevel
 from pic.model.ingress import Key
 from pic.model.notices import Problem
-from pic.model.plan import LiveResource, Resource
+from pic.model.resources import LiveResource, Resource
 from pic.planning.desired import ProtectionRequest
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.backends import closed_paths

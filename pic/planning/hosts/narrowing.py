@@ -39,8 +39,8 @@ from pic.model.access_control.policy import (
 from pic.model.access_control.secrets import Stamp
 from pic.model.access_control.widening import restrict_policy
 from pic.model.ingress import Ingress, Key
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource, Resource
 from pic.planning.desired import Narrowed
 from pic.planning.hosts import (
     access_merge,

@@ -13,11 +13,11 @@ from pic.model import formats, names, reach
 from pic.model.backends import CLOSED, Backend, MatchType, RewriteType
 from pic.model.notices import Ref, make_digest
 from pic.model.pass_through import HOST_HEADER
-from pic.model.plan import Resource
 from pic.model.ports import Port
 from pic.model.proxies import MatchKind, PathMatch, Reference
 from pic.model.published import Detail, Published
 from pic.model.reach import PathRoute
+from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.hosts.backends import cluster_addresses
 from pic.planning.hosts.proxies.routes import EVERY_PATH, KINDS, parse_traefik_annotation

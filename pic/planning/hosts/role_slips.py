@@ -12,9 +12,9 @@ from typing import NamedTuple
 
 from pic.model.access_control.policy import Part
 from pic.model.notices import Problem, Reason
-from pic.model.plan import LiveResource
 from pic.model.published import Published
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource
 from pic.planning.hosts.claims import Claim
 from pic.planning.sources.access_values import ADMIN
 from pic.planning.sources.keys import PASSING

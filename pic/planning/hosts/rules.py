@@ -9,7 +9,7 @@ from pic.model.access_control.former_names import FormerName
 from pic.model.notices import Problem
 from pic.model.operators import Organization
 from pic.model.pass_through import SSO_PROVIDER
-from pic.model.plan import LiveResource
+from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import TunnelRef
 from pic.planning.ownership.owner_kinds import OwnerKind

@@ -10,7 +10,8 @@ from pic.model.access_control.policy import AccessLevel, is_evadable, select_rea
 from pic.model.notices import Notice, Problem, Reason, Ref, Verdict
 from pic.model.operators import Schema
 from pic.model.pass_through import Option
-from pic.model.plan import Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Resource
 from pic.planning.desired import Desired
 from pic.planning.hosts import rule_doubts
 from pic.planning.hosts.claims import Claim, ClaimedHost

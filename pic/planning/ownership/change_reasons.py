@@ -16,8 +16,9 @@ from pic.core import wording
 from pic.model import names, serialise
 from pic.model.ingress import Ingress, Key, Owner
 from pic.model.notices import Ref, Stop
-from pic.model.plan import LiveResource, Plan, Resource, make_record_id
+from pic.model.plan import Plan
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
+from pic.model.resources import LiveResource, Resource, make_record_id
 from pic.planning.desired import Cause, Desired, group_refusals_by_source
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.markers import select_managed_records

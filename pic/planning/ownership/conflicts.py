@@ -15,8 +15,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Generic
 
-from pic.model.plan import LiveRecord
 from pic.model.register import RecordEntry, parse_time
+from pic.model.resources import LiveRecord
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import Entry, OtherStackEntry, has_lost_conflict
 

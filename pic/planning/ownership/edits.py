@@ -16,8 +16,8 @@ from pic.model.access_control.former_names import build_former_lists
 from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.access_control.widening import is_admitted
 from pic.model.backends import HealthCheck
-from pic.model.plan import LiveResource
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource
 
 # Each distinct health check multiplies the declarations that `has_edited_backends` tries by up to
 # five. With more checks than this, it gives up.

@@ -8,7 +8,7 @@ would work twice. An entry that stays the same keeps both, so that an idle run w
 from dataclasses import fields, replace
 from operator import attrgetter
 
-from pic.model.decisions import Decision
+from pic.model.decisions import GuardDecision
 from pic.model.register import AnyEntry, HostEntry, RecordEntry
 from pic.planning.ownership.other_stacks import Entry
 
@@ -55,7 +55,7 @@ _CONTENT_GETTERS = {
 }
 
 
-def with_version(new: Entry, old: Entry | None, decision: Decision, now: str) -> Entry:
+def with_version(new: Entry, old: Entry | None, decision: GuardDecision, now: str) -> Entry:
     """Return a new entry with the time and the serial that follow from the old one."""
     if decision.uses_digest:
         dated = _with_time_and_serial(new, old, now)

@@ -21,8 +21,8 @@ from pic.model.access_control import unmanaged
 from pic.model.access_control.access import Access, HeaderNames, list_header_names
 from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part, is_address_list
 from pic.model.pass_through import HOST_HEADER
-from pic.model.plan import LiveResource
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource
 from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.planning.ownership.memory import Memory
 

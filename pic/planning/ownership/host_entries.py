@@ -11,8 +11,8 @@ from pic.model import serialise
 from pic.model.access_control.policy import OPEN, make_declared_policy
 from pic.model.decisions import Blocked, HostDecision, Unpublished
 from pic.model.names import GATEWAY
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource, Resource
 from pic.planning.ownership import edits, moves, write_notes
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.live_entries import (

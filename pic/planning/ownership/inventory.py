@@ -19,8 +19,8 @@ from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.former_names import FormerName
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry, hash_source
+from pic.model.resources import LiveResource, Resource
 from pic.model.spec import TunnelRef
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.owner_kinds import OWN_KINDS, USABLE, OwnerKind

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from pic.model.access_control import unmanaged
 from pic.model.access_control.policy import OPEN, AccessPolicy
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource, Resource
 
 
 def make_entry_from_live(live: LiveResource) -> HostEntry:

@@ -17,8 +17,8 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.text import format_first_names
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveRecord, Maker, Record, make_record_id
 from pic.model.register import Register, RegisterStatus, choose_bucket
+from pic.model.resources import LiveRecord, Maker, Record, make_record_id
 from pic.model.snapshot import Snapshot
 from pic.planning.ownership.memory import Memory, matches_settings
 from pic.planning.ownership.owner_kinds import Ownership

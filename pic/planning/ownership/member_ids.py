@@ -21,10 +21,10 @@ from dataclasses import replace
 
 from pic.model.access_control.former_names import FormerName, select_deployed
 from pic.model.access_control.policy import MEMBERS, Part
-from pic.model.plan import LiveResource
 from pic.model.published import Members, Published
 from pic.model.register import HostEntry, Register
 from pic.model.resource_id import ResourceId
+from pic.model.resources import LiveResource
 
 
 class MemberIndex:

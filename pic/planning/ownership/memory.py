@@ -26,7 +26,6 @@ from pic.model.access_control.widening import find_widenings
 from pic.model.ingress import Key
 from pic.model.marks import FlagMark
 from pic.model.notices import Held
-from pic.model.plan import LiveResource
 from pic.model.published import Known
 from pic.model.register import (
     AnyEntry,
@@ -38,6 +37,7 @@ from pic.model.register import (
     has_expired,
     parse_time,
 )
+from pic.model.resources import LiveResource
 from pic.model.writes import NO_WRITES, Writes, parse_access_to_clear
 from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.other_stacks import (

@@ -15,7 +15,6 @@ from dataclasses import replace
 from pic.model import names
 from pic.model.access_control.widening import find_widenings_to_approve, restrict_policy
 from pic.model.marks import FlagMark
-from pic.model.plan import LiveResource
 from pic.model.register import (
     HostEntry,
     Register,
@@ -24,6 +23,7 @@ from pic.model.register import (
     format_time,
     parse_time,
 )
+from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot
 from pic.model.stored_marks import sort_marks
 from pic.model.writes import NO_WRITES

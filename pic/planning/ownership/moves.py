@@ -14,8 +14,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from pic.model import formats
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry, LastMove
+from pic.model.resources import LiveResource, Resource
 from pic.model.spec import Spec
 from pic.planning.ownership.memory import Memory
 

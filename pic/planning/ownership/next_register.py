@@ -14,8 +14,8 @@ from pic.model.decisions import (
     Absent,
     Blocked,
     Closed,
-    Decision,
     Exposed,
+    GuardDecision,
     HostDecision,
     RecordDecision,
     Unpublished,
@@ -23,8 +23,8 @@ from pic.model.decisions import (
     Waiting,
     get_declared_resource,
 )
-from pic.model.plan import Record
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register, RegisterStatus
+from pic.model.resources import Record
 from pic.planning.ownership import write_notes
 from pic.planning.ownership.buckets import Buckets
 from pic.planning.ownership.entry_versions import with_version
@@ -214,7 +214,7 @@ class RegisterBuilder:
         return entry if entry and self.memory.is_unexpired(entry) else None
 
 
-def _with_marks(entry: Entry, decision: Decision) -> Entry:
+def _with_marks(entry: Entry, decision: GuardDecision) -> Entry:
     return entry if decision.marks == entry.marks else replace(entry, marks=decision.marks)
 
 

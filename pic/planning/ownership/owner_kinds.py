@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from pic.model import names
-from pic.model.plan import LiveResource
+from pic.model.resources import LiveResource
 
 # The stack label and the stack id decide. An object that lost its labels may still be ours while
 # pic is among its field managers, which the API server records in `metadata.managedFields`. Anyone

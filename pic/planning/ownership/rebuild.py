@@ -15,7 +15,8 @@ from pic.core import wording
 from pic.core.remedies import Adopt, Remedy, Set
 from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import Maker, Plan
+from pic.model.plan import Plan
+from pic.model.resources import Maker
 from pic.planning.desired import Desired
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.plan_request import PlanRequest

@@ -18,7 +18,7 @@ from typing import Any
 
 from pic.model.access_control.access import CREDENTIALS, NO_ACCESS, Access
 from pic.model.backends import CHECK_OFF
-from pic.model.plan import LiveResource, Resource
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.ownership.memory import Memory
 

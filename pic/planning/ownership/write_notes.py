@@ -17,8 +17,8 @@ from typing import Any
 from pic.model.access_control.access import CREDENTIALS, DENY, AccessRule
 from pic.model.access_control.coverage import is_open
 from pic.model.access_control.policy import AccessPolicy, Part
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource, Resource
 
 
 def with_notes(

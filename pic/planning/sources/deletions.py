@@ -11,8 +11,8 @@ from datetime import datetime, timedelta
 from pic.model import operators
 from pic.model.ingress import Deletion, Ingress
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Resource
 from pic.model.resource_types import KIND
+from pic.model.resources import LiveResource, Resource
 
 # Finalizers usually take seconds. After this long, a user has to look at the object.
 PATIENCE = timedelta(minutes=10)

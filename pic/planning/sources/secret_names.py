@@ -9,7 +9,8 @@ from collections.abc import Iterator, Mapping
 
 from pic.model.access_control.secrets import LABEL, Stamp
 from pic.model.notices import Notice, Reason
-from pic.model.plan import Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
 
 # The hash that a generator of kustomize adds to a name. A word of ten letters is no hash.

@@ -12,10 +12,10 @@ from pic.model.host_kinds import HostKind
 from pic.model.knowledge import Basis
 from pic.model.names import DNS_REGISTER, SERVICE
 from pic.model.notices import Ending, Notice, Reason, SourceAccount
-from pic.model.plan import LiveResource, Resource
 from pic.model.problems import HostProblem, Link, Risk, State
 from pic.model.proxies import FilterKind
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource, Resource
 from pic.model.serialise import Json, dump_held, dump_key, dump_notice, dump_spec
 from pic.planning.explain import readings
 from pic.planning.explain.explanation import DEFAULT, Claimant, Explanation, Fact, PathFact

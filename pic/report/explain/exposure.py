@@ -14,9 +14,9 @@ from pic.core.text import clip_text, format_count, make_visible
 from pic.model.access_control.policy import AccessLevel
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.notices import Ending, Level, Notice, SourceAccount
-from pic.model.plan import LiveResource, Resource
 from pic.model.read_failures import ReadFailure, are_hosts_unread
 from pic.model.register import parse_time
+from pic.model.resources import LiveResource, Resource
 from pic.planning.classification import Action
 from pic.planning.explain.explanation import Claimant, Explainer, Explanation
 from pic.planning.explain.host_index import CREATED

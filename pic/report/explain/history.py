@@ -10,8 +10,8 @@ from pic.core.text import format_count, make_visible, render_table
 from pic.model import field_paths
 from pic.model.access_control.policy import AccessLevel
 from pic.model.host_kinds import OF_OPERATOR, HostKind
-from pic.model.plan import FieldChange
 from pic.model.register import GoneBy
+from pic.model.resources import FieldChange
 from pic.model.serialise import Json
 from pic.planning.explain.past import ADOPTED, FOUND, Deployment, Happening, HostHistory, What
 from pic.report.plans import ingress_words, text

@@ -5,7 +5,8 @@ from dataclasses import dataclass, field
 
 from pic.model.access_control.policy import AccessLevel
 from pic.model.host_status import WAITING, PlanState
-from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource
+from pic.model.plan import OutsideChange, OutsideExposure
+from pic.model.resources import LiveResource, Resource
 from pic.planning.changes import Changes, Update
 from pic.planning.classification import Action, HostChange, classify_changes, opens_outside_host
 from pic.report.layout import blocks

@@ -10,7 +10,7 @@ from pic.model.backends import CLOSED, UNKNOWN_PORT, Backend, MatchType
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.ingress import Owner, parse_service_addresses
 from pic.model.pass_through import OPTIONS
-from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
+from pic.model.resources import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
 from pic.planning.changes import Update
 from pic.planning.sources.paths import format_as_written, is_written_as_regex
 from pic.planning.spec_comparison import align_backends

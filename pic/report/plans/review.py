@@ -15,8 +15,9 @@ from pic.model.files import RENDER_COMMAND, FilesRead, Unrendered, Urgency
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.host_status import PlanState, label_hosts
 from pic.model.notices import Level, Notice, Reason, Ref, SourceAccount
-from pic.model.plan import LiveRecord, LiveResource, OutsideExposure, Plan, Record
+from pic.model.plan import OutsideExposure, Plan
 from pic.model.read_failures import are_hosts_unread, serialise_read_failures
+from pic.model.resources import LiveRecord, LiveResource, Record
 from pic.model.serialise import Json, dump_held, dump_key
 from pic.planning.changes import Changes, Update
 from pic.planning.classification import Action, HostChange, classify_changes

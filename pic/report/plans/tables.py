@@ -15,15 +15,9 @@ from pic.model.backends import Backend
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.host_status import WAITING, PlanState
 from pic.model.notices import Notice
-from pic.model.plan import (
-    UNKNOWN_ACCESS,
-    FieldChange,
-    LiveResource,
-    Plan,
-    Record,
-    Resource,
-)
+from pic.model.plan import Plan
 from pic.model.register import HostEntry
+from pic.model.resources import UNKNOWN_ACCESS, FieldChange, LiveResource, Record, Resource
 from pic.planning.changes import Update
 from pic.planning.ownership import unconfirmed_writes
 from pic.report.layout import groups

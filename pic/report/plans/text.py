@@ -9,8 +9,9 @@ from pic.core.text import format_count, make_visible, render_table
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.host_status import WAITING, label_hosts
 from pic.model.notices import Held, Level, Notice, Reason, SourceAccount, format_approval_digests
-from pic.model.plan import OutsideExposure, Plan, Record, Resource
+from pic.model.plan import OutsideExposure, Plan
 from pic.model.read_failures import ReadFailure, are_hosts_unread
+from pic.model.resources import Record, Resource
 from pic.planning.changes import Changes
 from pic.planning.classification import find_newly_public_hosts
 from pic.report.advice import pages

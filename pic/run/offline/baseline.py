@@ -4,8 +4,9 @@ from dataclasses import replace
 
 from pic.model.host_status import NO_STATUS, PlanState
 from pic.model.notices import Ending, format_approval_digests
-from pic.model.plan import LiveRecord, Plan
+from pic.model.plan import Plan
 from pic.model.register import Register, RegisterStatus
+from pic.model.resources import LiveRecord
 from pic.model.snapshot import Snapshot
 from pic.planning.decision_log import FullDecisionLog
 from pic.run import plan_steps

@@ -3,7 +3,7 @@
 from collections.abc import Collection
 
 from pic.model.notices import Held, Verdict
-from pic.model.plan import LiveResource
+from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot
 from pic.run.offline.side_settings import SideSettings
 from pic.settings.parse import Settings

@@ -10,8 +10,8 @@ from pic.model.decisions import (
     Closed,
 )
 from pic.model.notices import NO_STOP, Notice, Problem, Reason, Stop
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource, Resource
 from pic.run.run_context import RunContext
 from pic.run.status_checks.in_force import ExpectedAccess
 from pic.run.status_checks.written import WrittenAccessReader, read_deployed_access

@@ -23,8 +23,8 @@ from pic.model.access_control.rule_lists import RuleAdded, RuleRemoved
 from pic.model.access_control.widening import WayInAdded, Widening, find_widenings
 from pic.model.knowledge import Basis
 from pic.model.notices import Reason, Stop
-from pic.model.plan import LiveResource
 from pic.model.problems import HostProblem, make_not_in_force, make_unverified
+from pic.model.resources import LiveResource
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 
 _MOST_NAMED = 3

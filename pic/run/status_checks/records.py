@@ -5,9 +5,9 @@ from dataclasses import dataclass, replace
 
 from pic.core import wording
 from pic.core.remedies import Deploy
-from pic.model.plan import Family, Record
 from pic.model.problems import ReadyState
 from pic.model.register import RecordEntry
+from pic.model.resources import Family, Record
 from pic.run.run_context import RunContext
 
 UNKNOWN = "unknown"

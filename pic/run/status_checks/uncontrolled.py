@@ -15,9 +15,9 @@ from pic.core.remedies import Deploy
 from pic.model import names
 from pic.model.access_control.policy import UNKNOWN
 from pic.model.notices import Reason
-from pic.model.plan import LiveResource
 from pic.model.problems import HostProblem, ReadyState, make_not_in_force, make_unverified
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource
 from pic.planning.desired import Claimants
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import has_lost_conflict

@@ -10,8 +10,8 @@ from pic.model.access_control.coverage import Coverage, measure_coverage
 from pic.model.access_control.policy import OPTIONAL, AccessPolicy, Part, make_declared_policy
 from pic.model.ingress import Ingress
 from pic.model.notices import Reason, Stop
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource, Resource
 from pic.planning.guard.rules.protectors import Protectors
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import (

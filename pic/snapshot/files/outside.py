@@ -9,7 +9,8 @@ from dataclasses import replace
 
 from pic.core.json_values import MalformedError, Raw, as_str
 from pic.model.backends import Backend
-from pic.model.plan import LiveResource, OutsideChange, OutsideExposure
+from pic.model.plan import OutsideChange, OutsideExposure
+from pic.model.resources import LiveResource
 from pic.settings.kinds import RESOURCE
 from pic.snapshot import pangolin
 from pic.snapshot.assemble import RawSnapshot, has_stack_label

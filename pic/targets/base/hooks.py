@@ -5,7 +5,8 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
 from pic.model.ingress import Owner
-from pic.model.plan import LiveResource, Plan
+from pic.model.plan import Plan
+from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot
 from pic.planning.ownership.owner_kinds import Ownership
 

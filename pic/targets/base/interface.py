@@ -14,10 +14,11 @@ from typing import TYPE_CHECKING, Any, ClassVar, Protocol
 from pic.backend.state import StackState, StateResource
 from pic.core.json_values import MalformedError, Raw
 from pic.model.access_control.access import Access
-from pic.model.plan import LiveRecord, LiveResource, Plan, Resource
+from pic.model.plan import Plan
 from pic.model.published import HostReading, PublicResource, Published, Question
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
+from pic.model.resources import LiveRecord, LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired

@@ -1,8 +1,9 @@
 """Declares planned PangolinResources as resources of the Kubernetes provider."""
 
 from pic.model import serialise
-from pic.model.plan import Plan, Resource
+from pic.model.plan import Plan
 from pic.model.resource_types import API_VERSION, FIELD_MANAGER, KIND, OBJECT_TYPE
+from pic.model.resources import Resource
 from pic.settings.parse import Settings
 from pic.targets.base import kubernetes
 from pic.targets.base.interface import Declaration, Declarations

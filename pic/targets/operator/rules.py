@@ -18,8 +18,8 @@ from pic.core.text import describe_unfilled
 from pic.model import names, operators, serialise
 from pic.model.notices import Notice, Problem, ProblemError, Reason, Ref
 from pic.model.operators import Organization, Tunnel
-from pic.model.plan import LiveResource, Resource
 from pic.model.resource_types import KIND
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import TunnelRef
 from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, describe_crd

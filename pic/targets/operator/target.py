@@ -9,9 +9,10 @@ from pic.cluster import status
 from pic.cluster.status import StatusRow
 from pic.core import wording
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
 from pic.model.published import Published
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
 from pic.planning.notice_log import NoticeLog

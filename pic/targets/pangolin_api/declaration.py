@@ -6,11 +6,12 @@ from pic.core.errors import PangolinError
 from pic.model import field_paths, names
 from pic.model.access_control.secrets import Stamp
 from pic.model.knowledge import Basis, Knowledge
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
 from pic.model.ports import Port
 from pic.model.published import Published
 from pic.model.resource_id import NO_ID
 from pic.model.resource_types import OBJECT, PUBLIC_TYPE, READS_SECRETS, WAS_PRIVATE
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.sources.credentials import Secrets
 from pic.settings.parse import Settings

@@ -11,7 +11,7 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable
 
 from pic.model.ingress import parse_service_addresses
-from pic.model.plan import LiveResource
+from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot
 from pic.planning.hosts import claiming
 from pic.planning.hosts.claims import Claim

@@ -19,9 +19,9 @@ from pic.model.access_control.access import (
 )
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.pass_through import BOOLEAN, HOST_HEADER, OPTIONS
-from pic.model.plan import Resource
 from pic.model.published import Detail, Published
 from pic.model.resource_id import ResourceId
+from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
 from pic.targets.pangolin_api import sites
 from pic.targets.pangolin_api.client import check_requests

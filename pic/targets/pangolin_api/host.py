@@ -10,9 +10,9 @@ from pic.model.backends import CHECK_UNKNOWN
 from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Ref
-from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
 from pic.model.published import Detail, Members
 from pic.model.resource_types import KIND
+from pic.model.resources import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
 from pic.model.spec import Spec
 from pic.targets.pangolin_api import forwarding, spec_changes
 

@@ -14,10 +14,10 @@ from pic.model.access_control.access import NO_HEADERS
 from pic.model.access_control.policy import Part
 from pic.model.ingress import Ingress, Owner
 from pic.model.knowledge import Basis, Knowledge
-from pic.model.plan import LiveResource, Resource
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import Spec, TunnelRef
 from pic.planning.ownership.inventory import make_live_form

@@ -15,10 +15,10 @@ from pic.model.access_control.access import Access
 from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Notice, Problem, Reason
 from pic.model.operators import Organization
-from pic.model.plan import LiveResource, Resource
 from pic.model.ports import Port
 from pic.model.published import PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import TunnelRef, parse_site_list
 from pic.planning.hosts.rules import (

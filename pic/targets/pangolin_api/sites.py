@@ -11,9 +11,9 @@ from itertools import product
 
 from pic.model import serialise
 from pic.model.backends import CHECK_UNKNOWN, Backend
-from pic.model.plan import Resource
 from pic.model.published import BY_ID, PublicBackend, Published
 from pic.model.resource_id import ResourceId
+from pic.model.resources import Resource
 from pic.model.spec import TunnelRef
 from pic.targets.pangolin_api.client.targets import DEFAULT_PRIORITY
 

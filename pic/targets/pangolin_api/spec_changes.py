@@ -9,7 +9,7 @@ from pic.core.json_values import Raw, as_list, as_map
 from pic.model import field_paths, serialise
 from pic.model.access_control.access import NO_ACCESS, as_json
 from pic.model.backends import Backend
-from pic.model.plan import FieldChange
+from pic.model.resources import FieldChange
 from pic.model.serialise import Json
 from pic.model.spec import HttpConfig, Spec
 from pic.planning.spec_comparison import (

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from pic.backend.state import StateResource
 from pic.model.backends import Backend
-from pic.model.plan import Resource
 from pic.model.published import Published
+from pic.model.resources import Resource
 from pic.model.spec import HttpConfig, Spec
 from pic.targets.pangolin_api import access, members, sites
 from pic.targets.pangolin_api.client.model import Wanted

@@ -6,9 +6,9 @@ from dataclasses import replace
 from pic.cluster.status import StatusRow
 from pic.core.remedies import Deploy
 from pic.model.backends import CLOSED_ADDRESS
-from pic.model.plan import LiveResource
 from pic.model.problems import HostProblem, Link, ReadyState, make_remark, make_unverified
 from pic.model.published import PublicResource, Published
+from pic.model.resources import LiveResource
 from pic.model.spec import Spec
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.paths import choose_served_path

@@ -16,9 +16,10 @@ from pic.model import names
 from pic.model.access_control.policy import MEMBERS, OPEN, PART_LABELS
 from pic.model.access_control.unmanaged import describe_protections
 from pic.model.notices import Notice, Reason, Ref, Stop
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory

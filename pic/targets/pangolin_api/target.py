@@ -17,10 +17,11 @@ from pic.core.remedies import Init
 from pic.model import names
 from pic.model.access_control.access import Access
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
 from pic.model.published import Known, PublicResource, Published
 from pic.model.read_failures import UnresponsiveTarget
 from pic.model.resource_id import ResourceId
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning import detail_levels
 from pic.planning.changes import Changes

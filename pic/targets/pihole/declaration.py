@@ -1,8 +1,9 @@
 """Declares planned DNS records as resources of pic's own Pi-hole provider."""
 
-from pic.model import plan as model
 from pic.model import resource_types
-from pic.model.plan import Plan, Record
+from pic.model import resources as model
+from pic.model.plan import Plan
+from pic.model.resources import Record
 from pic.model.snapshot import Snapshot
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Declaration, Declarations, Provider

@@ -12,7 +12,7 @@ from pic.core import wording
 from pic.core.errors import ClusterError, FailureClass, PiholeError
 from pic.core.json_values import Raw, as_list, as_map
 from pic.core.remedies import Deploy
-from pic.model.plan import make_record_id
+from pic.model.resources import make_record_id
 from pic.report.findings import (
     USAGE,
     Finding,

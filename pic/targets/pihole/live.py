@@ -10,8 +10,8 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 
 from pic.backend.state import StackState
-from pic.model.plan import Family, LiveRecord, make_record_id
 from pic.model.register import RegisterStatus
+from pic.model.resources import Family, LiveRecord, make_record_id
 from pic.model.snapshot import Snapshot
 from pic.planning.dns import requests as dns_requests
 from pic.planning.ownership import markers

@@ -7,8 +7,9 @@ from typing import TYPE_CHECKING
 from pic.backend.state import StackState
 from pic.core import credentials, wording
 from pic.core.errors import PiholeError
-from pic.model.plan import LiveRecord, Plan
+from pic.model.plan import Plan
 from pic.model.read_failures import UnresponsiveTarget
+from pic.model.resources import LiveRecord
 from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired

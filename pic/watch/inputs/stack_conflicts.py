@@ -13,8 +13,8 @@ from pic.core.errors import ClusterError
 from pic.core.json_values import Raw, as_map, as_str
 from pic.model import names
 from pic.model.notices import Reason
-from pic.model.plan import Family
 from pic.model.register import choose_bucket
+from pic.model.resources import Family
 from pic.planning.ownership.owner_kinds import OwnerKind
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig

@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
-from pic.model.plan import LiveRecord
 from pic.model.published import Published
 from pic.model.read_failures import PANGOLIN_API, UnresponsiveTarget
+from pic.model.resources import LiveRecord
 from pic.snapshot.assemble import RawSnapshot
 
 

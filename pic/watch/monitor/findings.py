@@ -6,9 +6,9 @@ from dataclasses import dataclass, field, replace
 from pic.model.access_control.policy import AccessPolicy, Part
 from pic.model.ingress import Owner
 from pic.model.knowledge import Basis
-from pic.model.plan import LiveResource
 from pic.model.problems import ReadyState, Risk
 from pic.model.register import parse_time
+from pic.model.resources import LiveResource
 from pic.planning.ownership.inventory import Inventory
 from pic.run import plan_log, plan_steps, published_status
 from pic.run.run_context import RunContext

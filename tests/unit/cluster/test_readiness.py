@@ -5,7 +5,7 @@ import pytest
 from pic.cluster import readiness
 from pic.cluster.readiness import ReadyState
 from pic.model.backends import Backend
-from pic.model.plan import LiveResource
+from pic.model.resources import LiveResource
 from pic.model.spec import Spec
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.wording import says

@@ -6,7 +6,8 @@ from pic.cluster import write_backs
 from pic.cluster.listing import NETWORKING, StatusError
 from pic.cluster.write_backs import HostsAnnotation, IngressAddress
 from pic.model.ingress import Ingress, Owner
-from pic.model.plan import Plan, Record, make_record_id
+from pic.model.plan import Plan
+from pic.model.resources import Record, make_record_id
 from pic.model.snapshot import Snapshot
 from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.settings.parse import Settings, TargetName

@@ -5,7 +5,8 @@ import pytest
 from pic.cluster import write_backs
 from pic.cluster.write_backs import HostsAnnotation
 from pic.model.ingress import Ingress, Owner
-from pic.model.plan import Plan, Record
+from pic.model.plan import Plan
+from pic.model.resources import Record
 from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.settings.parse import Settings, TargetName
 

@@ -7,7 +7,8 @@ import pytest
 from pic.cluster.write_backs import IngressAddress, find_stale_addresses
 from pic.model.access_control.access import Access
 from pic.model.ingress import Ingress, Owner, Rule
-from pic.model.plan import Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import Spec
 from pic.settings.parse import Settings, TargetName

@@ -10,9 +10,9 @@ from pic.backend import state
 from pic.core.ip_addresses import format_ip, normalise_ip
 from pic.model.access_control import rule_values
 from pic.model.access_control.access import parse_rule
-from pic.model.plan import LiveRecord
 from pic.model.register import RecordEntry
 from pic.model.resource_types import RECORD_TYPE
+from pic.model.resources import LiveRecord
 from pic.settings.parse import parse
 from pic.snapshot import register, snapshot_file
 from pic.snapshot.assemble import RawSnapshot

@@ -8,7 +8,7 @@ from pic.engine.drift import Drift, DriftedObject, DriftedRecord, DriftKind
 from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.ingress import Deletion
 from pic.model.names import STACK_LABEL
-from pic.model.plan import FieldChange, LiveRecord, LiveResource
+from pic.model.resources import FieldChange, LiveRecord, LiveResource
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from tests.support.deployed import (
     CLUSTER,

@@ -3,7 +3,7 @@
 from pic.backend.state import StackState, StateRecord
 from pic.engine import drift
 from pic.engine.drift import Drift, DriftedRecord, DriftKind
-from pic.model.plan import LiveRecord
+from pic.model.resources import LiveRecord
 from pic.targets.pihole.live import select_own_records
 from tests.support.wording import says
 

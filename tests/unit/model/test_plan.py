@@ -4,8 +4,8 @@ import pytest
 
 from pic.model import serialise
 from pic.model.notices import Notice, Reason
-from pic.model.plan import LiveRecord, Record, make_record_id
 from pic.model.resource_types import RECORD_TYPE
+from pic.model.resources import LiveRecord, Record, make_record_id
 from tests.support.tenants import in_pangolin, live
 
 

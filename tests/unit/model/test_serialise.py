@@ -4,7 +4,8 @@ from pic.model import serialise
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import Plan, Record, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Record, Resource
 from pic.model.spec import HttpConfig, Spec, TunnelRef
 
 WEB = Owner("prod", "web", "uid-1")

@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 
 from pic.core.errors import RefusedError
-from pic.model.plan import LiveRecord, Plan, Record
+from pic.model.plan import Plan
+from pic.model.resources import LiveRecord, Record
 from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes, compute_changes
 from pic.planning.guard import refusals as guard

@@ -3,8 +3,9 @@
 from dataclasses import replace
 
 from pic.model.notices import Held, Verdict, combine_digests
-from pic.model.plan import Plan, Resource
+from pic.model.plan import Plan
 from pic.model.register import Bucket, Register, choose_bucket
+from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import Spec
 from pic.planning.changes import Changes, compute_changes

@@ -2,7 +2,8 @@ import pytest
 
 from pic.model.host_status import PlanState
 from pic.model.notices import Held, Stop, Verdict
-from pic.model.plan import Plan, Record, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Record, Resource
 from pic.model.spec import Spec
 from pic.planning.desired import Desired
 from pic.planning.host_statuses import decide_statuses

@@ -3,7 +3,8 @@
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
 from pic.model.names import make_label_value, make_labels, make_object_name
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.planning.ownership.owner_kinds import Ownership

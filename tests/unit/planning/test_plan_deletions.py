@@ -7,10 +7,11 @@ import pytest
 from pic.model.ingress import Deletion, Ingress, Owner, Rule
 from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Plan, Record, Resource
+from pic.model.plan import Plan
+from pic.model.resources import LiveResource, Record, Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import HttpConfig, Spec
-from pic.planning.changes import Changes, Waiting, Weakening, compute_changes
+from pic.planning.changes import Changes, DelayedCreation, Weakening, compute_changes
 from pic.planning.decision_log import DecisionLog
 from pic.planning.dns import records as dns_records
 from pic.planning.dns import requests as dns_requests
@@ -67,7 +68,7 @@ def test_an_object_that_is_going_does_not_count_as_live() -> None:
         planned_count=1,
         created=(wanted(A),),
         going=(going,),
-        waiting=(Waiting(wanted(A), going),),
+        waiting=(DelayedCreation(wanted(A), going),),
     )
 
 
@@ -83,7 +84,7 @@ def test_an_object_that_is_going_is_not_removed_again() -> None:
 def test_a_host_waits_for_its_object_in_another_namespace_to_go() -> None:
     old = live(A, "old")
 
-    assert compared((old,), wanted(A)).waiting == (Waiting(wanted(A), old),)
+    assert compared((old,), wanted(A)).waiting == (DelayedCreation(wanted(A), old),)
 
 
 def test_a_host_with_a_live_object_does_not_wait_for_another_one() -> None:
@@ -95,7 +96,7 @@ def test_a_host_with_a_live_object_does_not_wait_for_another_one() -> None:
 def test_a_name_waits_for_the_object_that_has_it() -> None:
     renamed = replace(wanted(B), name=f"pic-{A}")
 
-    assert compared((live(A),), renamed).waiting == (Waiting(renamed, live(A)),)
+    assert compared((live(A),), renamed).waiting == (DelayedCreation(renamed, live(A)),)
 
 
 def test_a_host_does_not_lose_its_login_with_its_object() -> None:

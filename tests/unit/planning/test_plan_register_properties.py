@@ -10,8 +10,9 @@ from hypothesis.strategies import DrawFn, SearchStrategy
 
 from pic.model.ingress import Ingress
 from pic.model.names import STACK_ID_LABEL
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
 from pic.model.register import GoneBy, HostEntry
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.changes import compute_changes
 from pic.planning.ownership.memory_builder import assemble_memory

@@ -6,7 +6,8 @@ from pic.cli.views.status_view import Shown
 from pic.cluster.status import StatusReport
 from pic.model.access_control.access import Access, parse_rule
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Resource
 from pic.model.spec import HttpConfig, Spec
 from pic.planning.changes import Changes
 from pic.planning.hosts.precedence import MoveOffer

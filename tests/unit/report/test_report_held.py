@@ -8,7 +8,8 @@ import pytest
 
 from pic.forge import inert, offer
 from pic.model.notices import Held, Verdict, combine_digests
-from pic.model.plan import LiveRecord, Plan, Record
+from pic.model.plan import Plan
+from pic.model.resources import LiveRecord, Record
 from pic.planning.changes import Changes
 from pic.planning.guard.refusals import Refusal
 from pic.planning.record_changes import RecordChanges

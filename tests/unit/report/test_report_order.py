@@ -8,16 +8,8 @@ import pytest
 
 from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict
-from pic.model.plan import (
-    FieldChange,
-    LiveRecord,
-    LiveResource,
-    OutsideChange,
-    OutsideExposure,
-    Plan,
-    Record,
-    Resource,
-)
+from pic.model.plan import OutsideChange, OutsideExposure, Plan
+from pic.model.resources import FieldChange, LiveRecord, LiveResource, Record, Resource
 from pic.model.spec import HttpConfig, Spec
 from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.planning.guard.refusals import Refusal

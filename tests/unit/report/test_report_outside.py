@@ -5,7 +5,8 @@ from typing import Any
 
 import pytest
 
-from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Plan
+from pic.model.plan import OutsideChange, OutsideExposure, Plan
+from pic.model.resources import LiveResource
 from pic.model.spec import HttpConfig, Spec
 from pic.planning.changes import Changes
 from pic.report.plans import change_rows, comment_lists, review

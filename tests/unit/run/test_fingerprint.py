@@ -3,7 +3,8 @@
 from dataclasses import replace
 
 from pic.model.ingress import Owner
-from pic.model.plan import Plan, Record
+from pic.model.plan import Plan
+from pic.model.resources import Record
 from pic.run import fingerprint
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.snapshot.operator_object import OperatorObject

@@ -10,7 +10,7 @@ from pic.cluster.listing import StatusError
 from pic.cluster.wait import Clock
 from pic.core.errors import ClusterError
 from pic.model.ingress import Deletion
-from pic.model.plan import LiveResource
+from pic.model.resources import LiveResource
 from pic.run import pending_deletions
 from pic.run.run_context import RunContext
 from pic.settings.parse import ResourceSchema, Settings

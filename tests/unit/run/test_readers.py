@@ -9,7 +9,7 @@ from dev.pihole.server import PiHole
 from pic.cluster.listing import NETWORKING, connect
 from pic.core.errors import FailureClass
 from pic.model.names import derive_uid
-from pic.model.plan import LiveRecord
+from pic.model.resources import LiveRecord
 from pic.run import readers
 from pic.run.sources import Sources
 from pic.settings.parse import PiholeApi, Settings, TargetName

@@ -12,7 +12,7 @@ from pic.cluster import listing
 from pic.core.errors import FailureClass
 from pic.engine.prepare import state_memory
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveRecord
+from pic.model.resources import LiveRecord
 from pic.planning.ownership.owner_kinds import Ownership
 from pic.planning.record_changes import RecordChanges
 from pic.run import run_context

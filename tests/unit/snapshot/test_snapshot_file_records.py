@@ -9,9 +9,9 @@ import pytest
 
 from pic.core.errors import ManifestError, PiholeError
 from pic.model import names
-from pic.model.plan import LiveRecord, Maker
 from pic.model.read_failures import UnresponsiveTarget
 from pic.model.register import choose_bucket
+from pic.model.resources import LiveRecord, Maker
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import assemble, snapshot_file

@@ -20,8 +20,8 @@ from dataclasses import dataclass, replace
 from typing import assert_never
 
 from pic.model.notices import combine_digests, make_digest
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import AnyEntry, Register
+from pic.model.resources import LiveResource, Resource
 from pic.planning.guard import kinds
 from pic.planning.guard.approval import hashed_values
 from pic.planning.guard.kinds import REMOVALS, GuardedChange

@@ -15,7 +15,7 @@ from typing import assert_never
 from pic.model import formats
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.notices import make_digest
-from pic.model.plan import Record, Resource
+from pic.model.resources import Record, Resource
 from pic.planning.guard import kinds
 from pic.planning.guard.kinds import ExposedBy, GuardedChange
 from pic.planning.guard.subjects import RecordSubject, Subject

@@ -34,8 +34,8 @@ from pic.model.decisions import Blocked, Declared
 from pic.model.formats import SWITCH_IMPLIED, SWITCH_OFF, SWITCH_ON, Standing
 from pic.model.ingress import Ingress
 from pic.model.marks import FlagMark
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import AccessAnnotations, has_expired, hash_source
+from pic.model.resources import LiveResource, Resource
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
 from pic.planning.guard.auto_approval import (

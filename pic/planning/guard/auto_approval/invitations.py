@@ -24,9 +24,9 @@ from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.formats import NAMES_NOTES, Standing
 from pic.model.ingress import Ingress
 from pic.model.notices import make_digest
-from pic.model.plan import Resource
 from pic.model.published import Members, fold_user_name
 from pic.model.register import HostEntry, hash_source
+from pic.model.resources import Resource
 from pic.planning.guard.auto_approval import access_annotations
 from pic.planning.hosts import written_members
 from pic.planning.ownership.plan_request import PlanRequest

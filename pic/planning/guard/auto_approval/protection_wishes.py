@@ -15,8 +15,8 @@ from pic.model.access_control.coverage import is_open
 from pic.model.access_control.policy import AccessPolicy, select_reachable_rules
 from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced
-from pic.model.plan import Resource
 from pic.model.proxies import FilterKind
+from pic.model.resources import Resource
 from pic.planning.guard.auto_approval.objections import (
     Objection,
     PlainObjection,

@@ -18,8 +18,8 @@ from typing import TYPE_CHECKING
 
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.decisions import Blocked, Declared
-from pic.model.plan import Resource
 from pic.model.register import Barrier
+from pic.model.resources import Resource
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
 from pic.planning.guard.auto_approval.objections import PlainObjection

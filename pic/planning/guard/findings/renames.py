@@ -23,8 +23,8 @@ from pic.model import reach, servers
 from pic.model.access_control.access import Access
 from pic.model.access_control.policy import LOGINS, OPEN
 from pic.model.notices import Ref
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import Barrier, GoneBy, HostEntry, hash_source, parse_time
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
 from pic.planning.guard.findings import removals, server_names

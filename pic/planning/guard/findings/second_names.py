@@ -26,8 +26,8 @@ from pic.model.access_control.policy import OPEN, AccessPolicy, Part, is_address
 from pic.model.formats import SWITCH_IMPLIED, SWITCH_ON
 from pic.model.names import GATEWAY
 from pic.model.notices import Ref
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import Barrier, hash_source
+from pic.model.resources import LiveResource, Resource
 from pic.planning.desired import Desired
 from pic.planning.guard.auto_approval.access_annotations import SSO
 from pic.planning.hosts import effective_access, reached

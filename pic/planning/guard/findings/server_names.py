@@ -12,8 +12,8 @@ The host of Pangolin's API is never published, even with an approval. `hosts.api
 from collections.abc import Collection, Iterator
 
 from pic.model import servers
-from pic.model.plan import Record, Resource
 from pic.model.register import HostEntry, RecordEntry
+from pic.model.resources import Record, Resource
 from pic.model.servers import Server
 from pic.planning.guard import kinds
 from pic.planning.guard.kinds import GuardedChange

@@ -15,8 +15,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from pic.model.access_control.policy import Part
-from pic.model.plan import LiveResource, Resource
 from pic.model.reach import PathRoute
+from pic.model.resources import LiveResource, Resource
 from pic.planning.guard import kinds
 from pic.planning.guard.kinds import GuardedChange
 from pic.planning.guard.subject_indexes import HostSubjects

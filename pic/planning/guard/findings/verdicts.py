@@ -16,7 +16,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import TypeVar
 
-from pic.model.plan import LiveRecord, LiveResource
+from pic.model.resources import LiveRecord, LiveResource
 from pic.planning.desired import Cause, Desired
 from pic.planning.guard import hold_marks, kinds
 from pic.planning.guard.findings import removals, server_names, widened_hosts

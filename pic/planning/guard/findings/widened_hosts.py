@@ -22,7 +22,7 @@ from pic.model.access_control.widening import Widening, find_widenings_to_approv
 from pic.model.ingress import UNLISTED
 from pic.model.names import GATEWAY
 from pic.model.notices import Notice, Reason
-from pic.model.plan import Resource
+from pic.model.resources import Resource
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
 from pic.planning.guard.kinds import GuardedChange

@@ -17,8 +17,8 @@ from pic.core import lists
 from pic.model import names
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Ref
-from pic.model.plan import LiveRecord, LiveResource, make_record_id
 from pic.model.register import AnyEntry, hash_source
+from pic.model.resources import LiveRecord, LiveResource, make_record_id
 from pic.model.snapshot import Snapshot
 from pic.planning.dns.requests import HOSTS, REGISTER
 from pic.planning.guard.subject_indexes import has_listed, is_outside_namespaces

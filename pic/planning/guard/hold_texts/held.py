@@ -15,7 +15,7 @@ from typing import assert_never
 from pic.core import wording
 from pic.model.decisions import Absent, Blocked, Closed, Exposed, Unpublished, Untouched, Waiting
 from pic.model.notices import Held, Notice, Reason, Verdict
-from pic.model.plan import LiveResource, Resource
+from pic.model.resources import LiveResource, Resource
 from pic.planning import block_texts
 from pic.planning.guard import kinds
 from pic.planning.guard.auto_approval.objections import describe_objection

@@ -9,8 +9,8 @@ The settings may no longer name the old proxy. So its filters also come from the
 ConfigMaps in which pic keeps an entry for each host between runs.
 """
 
-from pic.model.plan import Resource
 from pic.model.register import ProxyEntry
+from pic.model.resources import Resource
 from pic.planning.guard import kinds
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access

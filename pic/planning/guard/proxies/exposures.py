@@ -11,8 +11,8 @@ from dataclasses import replace
 from pic.model import formats
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.notices import Ref
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry, ProxyEntry, hash_source
+from pic.model.resources import LiveResource, Resource
 from pic.planning.desired import Desired
 from pic.planning.guard.proxies import lost_logins, opt_ins
 from pic.planning.guard.proxies.lost_logins import ProxyLogins

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from pic.core import wording
 from pic.core.remedies import Approve
 from pic.model.notices import Notice, Reason, Ref, Verdict
-from pic.model.plan import Resource
+from pic.model.resources import Resource
 from pic.planning.guard import kinds
 from pic.planning.guard.approval.digests import Digests
 from pic.planning.guard.hold_texts.at_proxies import describe_lost_filter, describe_unapproved

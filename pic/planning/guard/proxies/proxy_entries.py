@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 from pic.model.access_control.policy import OPEN
-from pic.model.plan import Resource
 from pic.model.register import ProxyEntry, hash_source
+from pic.model.resources import Resource
 from pic.planning.guard.proxies import bypasses
 from pic.planning.guard.proxies.exposures import Exposures
 from pic.planning.guard.proxies.unapproved import ExposedItem, Unapproved, select_kept_tokens

@@ -13,8 +13,8 @@ from typing import TypeVar
 
 from pic.model.decisions import Blocked, Declared, Fate, Unpublished
 from pic.model.notices import Reason, Verdict
-from pic.model.plan import Resource
 from pic.model.register import ProxyEntry
+from pic.model.resources import Resource
 from pic.planning import block_texts
 from pic.planning.guard.approval.hashed_values import list_proxy_tokens
 from pic.planning.guard.kinds import collect_subject_ids

@@ -13,8 +13,8 @@ from dataclasses import replace
 
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.notices import Verdict
-from pic.model.plan import Resource
 from pic.model.register import HostEntry
+from pic.model.resources import Resource
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
 from pic.planning.guard.approval.hashed_values import list_proxy_tokens

@@ -2,9 +2,8 @@
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
-from pic.model.plan import Resource
+from pic.model.resources import Resource
 from pic.planning.desired import Desired
 from pic.planning.guard.kinds import GuardedChange, group_by_subject
 from pic.planning.guard.rules.protectors import Protectors
@@ -13,16 +12,12 @@ from pic.planning.guard.subjects import HostSubject
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.plan_request import PlanRequest
 
-if TYPE_CHECKING:
-    from pic.planning.guard.proxies.proxy_rules import ProxyRules
-
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class GuardRun:
     """What all hosts of a run share.
 
     Attributes:
-        proxies: None if no host leads to an ingress controller or a Gateway.
         exempt_removals: The hosts whose removal does not count towards the limit.
     """
 
@@ -31,7 +26,6 @@ class GuardRun:
     notices: NoticeLog
     hosts: HostSubjects
     protectors: Protectors
-    proxies: "ProxyRules | None"
     exempt_removals: Collection[str]
 
 

@@ -15,7 +15,7 @@ from dataclasses import replace
 from pic.model.access_control.policy import Part, refuses_everyone
 from pic.model.access_control.rule_lists import Rules
 from pic.model.decisions import Blocked, Waiting
-from pic.model.plan import LiveResource, Resource
+from pic.model.resources import LiveResource, Resource
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
 from pic.planning.guard.kinds import GuardedChange

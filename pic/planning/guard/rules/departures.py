@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from pic.model import serialise
 from pic.model.decisions import Absent, Closed, Declared, Fate, Untouched
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import GoneBy, HostEntry
+from pic.model.resources import LiveResource, Resource
 from pic.planning.guard import kinds
 from pic.planning.guard.rules.cases import GuardRun, HostCase
 from pic.planning.guard.subjects import HostSubject

@@ -8,7 +8,7 @@ from pic.model.access_control.rule_lists import Rules
 from pic.model.decisions import NO_NOTES, Declared, EntryNotes, Fate, get_remembered_resource
 from pic.model.ingress import Ingress, Key
 from pic.model.marks import EntryMark, FlagMark
-from pic.model.plan import Resource
+from pic.model.resources import Resource
 from pic.model.stored_marks import sort_marks
 from pic.planning.guard import hold_marks, kinds
 from pic.planning.guard.auto_approval.explicit_edits import ExplicitEdits

@@ -20,7 +20,7 @@ from pic.model.access_control.widening import (
 )
 from pic.model.decisions import Absent, Blocked, Fate, Unpublished, Waiting, make_planned_fate
 from pic.model.notices import Verdict
-from pic.model.plan import LiveResource, Resource
+from pic.model.resources import LiveResource, Resource
 from pic.planning.guard import kinds
 from pic.planning.guard.approval.hashed_values import list_proxy_tokens
 from pic.planning.guard.kinds import REMOVALS, GuardedChange

@@ -3,7 +3,7 @@
 Each rule takes the host's case and its fate so far, and returns the fate, usually unchanged.
 """
 
-from typing import NamedTuple
+from typing import TYPE_CHECKING
 
 from pic.model.access_control.rule_lists import Rules
 from pic.model.decisions import Fate
@@ -17,18 +17,14 @@ from pic.planning.guard.rules import (
 from pic.planning.guard.rules.cases import HostCase
 from pic.planning.guard.rules.refused_run import RefusedRun
 
-
-class Outcome(NamedTuple):
-    """The fate of a host, and pic's own rules if the dashboard's stay in their place."""
-
-    fate: Fate
-    displaced_rules: Rules | None
+if TYPE_CHECKING:
+    from pic.planning.guard.proxies.proxy_rules import ProxyRules
 
 
-def decide_fate(case: HostCase, refused_run: RefusedRun | None) -> Outcome:
-    """Return what becomes of a host. `refused_run` is None unless pic refuses the whole run."""
-    proxies = case.run.proxies
-
+def decide_fate(
+    case: HostCase, refused_run: RefusedRun | None, proxies: "ProxyRules | None"
+) -> tuple[Fate, Rules | None]:
+    """Return the fate of a host, and pic's own rules if the dashboard's stay in their place."""
     # First, leave out all that is not approved.
     fate = holds.undo_held_changes(case)
     if refused_run:
@@ -56,4 +52,4 @@ def decide_fate(case: HostCase, refused_run: RefusedRun | None) -> Outcome:
     # Last, describe the resource as the target will have it. Nobody's access changes here.
     fate = target_facts.note_protection_by_others(case, fate)
     fate = target_facts.drop_unsupported_protection(case, fate)
-    return Outcome(fate, displaced_rules)
+    return fate, displaced_rules

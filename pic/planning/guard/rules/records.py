@@ -4,8 +4,8 @@ from collections.abc import Sequence
 
 from pic.model.decisions import RecordDecision
 from pic.model.notices import Verdict
-from pic.model.plan import Record, make_record_id
 from pic.model.register import GoneBy
+from pic.model.resources import Record, make_record_id
 from pic.planning.guard import hold_marks, kinds
 from pic.planning.guard.findings.verdicts import Verdicts
 from pic.planning.guard.kinds import REMOVALS, GuardedChange, collect_subject_ids

@@ -8,8 +8,8 @@ from pic.model.access_control import unmanaged
 from pic.model.access_control.policy import OPEN
 from pic.model.decisions import Blocked, Declared, Fate
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import Resource
 from pic.model.resource_types import KIND
+from pic.model.resources import Resource
 from pic.planning.guard.rules.cases import GuardRun, HostCase
 from pic.planning.hosts import effective_access, protections
 from pic.planning.ownership import hand_made

@@ -24,7 +24,7 @@ from pic.model.decisions import (
 )
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Notice, Problem, Reason
-from pic.model.plan import Resource
+from pic.model.resources import Resource
 from pic.planning import block_texts
 from pic.planning.desired import ProtectionRequest
 from pic.planning.guard import kinds

@@ -11,7 +11,7 @@ from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.access_control.rule_lists import Rules
 from pic.model.decisions import Blocked, Fate, Waiting
 from pic.model.notices import NO_STOP, Reason
-from pic.model.plan import LiveResource, Resource
+from pic.model.resources import LiveResource, Resource
 from pic.planning.desired import Narrowed
 from pic.planning.guard.rules import dashboard_rules
 from pic.planning.guard.rules.cases import GuardRun, HostCase

@@ -12,8 +12,8 @@ from pic.model import serialise
 from pic.model.backends import Backend
 from pic.model.ingress import ServiceBackend
 from pic.model.notices import Problem, Reason
-from pic.model.plan import LiveResource
 from pic.model.register import HostEntry
+from pic.model.resources import LiveResource
 from pic.planning.hosts.backends.backend_resolver import BackendError, Resolver
 from pic.planning.hosts.backends.routes import Routes
 from pic.planning.hosts.claims import ClaimedHost

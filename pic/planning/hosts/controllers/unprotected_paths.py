@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 
 from pic.model.backends import Backend
-from pic.model.plan import LiveResource, Resource
 from pic.model.register import ProxyEntry
+from pic.model.resources import LiveResource, Resource
 from pic.model.spec import Spec
 from pic.planning.hosts.backends.routes import Route
 from pic.planning.hosts.claims import Claim

@@ -8,7 +8,7 @@ from pic.core import wording
 from pic.model import names
 from pic.model.ingress import Owner, ParentRef, parse_service_addresses
 from pic.model.notices import Ref
-from pic.model.plan import LiveResource, Resource
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.hosts.controllers.services import ControllerServices
 from pic.planning.hosts.gateway.attachment import find_gateway_entry

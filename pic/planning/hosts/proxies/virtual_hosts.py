@@ -10,10 +10,10 @@ from pic.model import formats
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.names import INGRESS
 from pic.model.notices import Reason, Ref, Stop, make_digest
-from pic.model.plan import LiveResource, Resource
 from pic.model.problems import HostProblem, Link, ReadyState
 from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch, ProxyRule
 from pic.model.register import hash_source
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.assignment import RouteAssignment, ServedBy, is_own_route

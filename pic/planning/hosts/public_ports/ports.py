@@ -15,8 +15,8 @@ from pic.model.access_control.access import NO_ACCESS
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
 from pic.model.notices import MOST_HOSTS, Problem, Reason
-from pic.model.plan import Resource
 from pic.model.ports import HostOrPort
+from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import HttpConfig
 from pic.planning.desired import RefusedClaim

@@ -16,8 +16,9 @@ from pic.model.access_control.policy import AccessPolicy
 from pic.model.access_control.widening import find_widenings
 from pic.model.backends import Backend
 from pic.model.notices import Level
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
 from pic.model.published import Published
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.hosts import reached
 from pic.report.import_report import Entry, Movability

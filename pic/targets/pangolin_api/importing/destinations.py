@@ -10,8 +10,8 @@ from pic.model import names
 from pic.model.backends import Backend
 from pic.model.ingress import Key
 from pic.model.pass_through import HOST_HEADER
-from pic.model.plan import LiveResource
 from pic.model.published import PublicResource, Published, Site
+from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import Spec
 from pic.planning.hosts.backends import cluster_addresses

@@ -9,8 +9,8 @@ from pic.model.access_control.policy import (
     lets_everyone_in,
     select_reachable_rules,
 )
-from pic.model.plan import LiveResource
 from pic.model.published import PublicResource
+from pic.model.resources import LiveResource
 from pic.report.explain.access_summary import AccessMethods
 from pic.report.import_report import Entry, Flaw, Movability
 from pic.settings.parse import Settings

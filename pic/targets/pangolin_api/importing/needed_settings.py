@@ -5,9 +5,9 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from pic.model import names
-from pic.model.plan import Resource
 from pic.model.ports import Port
 from pic.model.published import Published
+from pic.model.resources import Resource
 from pic.planning.hosts.backends import cluster_addresses
 from pic.settings.parse import Settings, Tenants
 from pic.settings.proxy_entries import ControllerEntry, GatewayEntry

@@ -6,10 +6,10 @@ from typing import TypeVar
 
 from pic.model.access_control.access import Access
 from pic.model.pass_through import OPTIONS, OptionValues
-from pic.model.plan import LiveResource
 from pic.model.published import DetailLevel, PublicResource, Published, Question
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
+from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot
 from pic.settings.parse import Settings
 from pic.targets.pangolin_api import live, reading, rules

@@ -19,8 +19,8 @@ from pic.model.access_control.policy import lets_everyone_in
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress, ParentRef, Service
 from pic.model.notices import Ref
-from pic.model.plan import LiveResource
 from pic.model.published import BY_ID
+from pic.model.resources import LiveResource
 from pic.planning.hosts import reached
 from pic.planning.hosts.gateway.attachment import find_gateway_entry
 from pic.planning.hosts.proxies.proxy_service import without_reserved_annotations

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 
 from pic.core import credentials, wording
 from pic.core.errors import FailureClass, PiholeError
-from pic.model.plan import LiveRecord
+from pic.model.resources import LiveRecord
 from pic.settings.parse import PiholeApi, Settings
 from pic.targets.pihole.client import hosts_lines, responses
 from pic.targets.pihole.client.dns_local import DnsLocal

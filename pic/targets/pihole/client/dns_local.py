@@ -11,7 +11,7 @@ from urllib.parse import quote
 from pic.core import wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.model import names
-from pic.model.plan import Family, LiveRecord
+from pic.model.resources import Family, LiveRecord
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client import hosts_lines
 from pic.targets.pihole.client.http import PiholeClient, PiholeResponse

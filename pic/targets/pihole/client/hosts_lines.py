@@ -18,7 +18,7 @@ from dataclasses import dataclass, field
 from pic.core import wording
 from pic.core.errors import PiholeError
 from pic.model.names import UnusableHostError, normalise_host
-from pic.model.plan import Family, LiveRecord, Maker
+from pic.model.resources import Family, LiveRecord, Maker
 from pic.planning.dns.records import may_take_over
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client.lines import (

@@ -9,7 +9,7 @@ from itertools import takewhile
 
 from pic.core.ip_addresses import format_ip
 from pic.core.text import is_visible
-from pic.model.plan import Family
+from pic.model.resources import Family
 
 # Characters. A line must fit into a URL, where a space takes three bytes: Pi-hole accepts 11 KB.
 LONGEST_LINE = 4_000

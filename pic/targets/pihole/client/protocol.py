@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Protocol
 
 from pic.core.errors import FailureClass, PiholeError
-from pic.model.plan import Family, LiveRecord
+from pic.model.resources import Family, LiveRecord
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,7 @@ from urllib.parse import quote
 
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.json_values import Raw
-from pic.model.plan import LiveRecord
+from pic.model.resources import LiveRecord
 from pic.snapshot.loose import get_map
 from pic.targets.pihole.client import hosts_lines, requests, responses
 from pic.targets.pihole.client.http import PiholeResponse

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from typing import TypeVar
 
 from pic.core.errors import FailureClass, PicError, PiholeError
-from pic.model.plan import LiveRecord
+from pic.model.resources import LiveRecord
 from pic.targets.base import INTERRUPTED
 from pic.targets.pihole.client.protocol import LocalRecords, RecordEdit
 

@@ -12,7 +12,7 @@ from dataclasses import replace
 from pulumi.provider.experimental import provider as sdk
 
 from pic.core.errors import PiholeError
-from pic.model.plan import Family, Maker, make_record_id
+from pic.model.resources import Family, Maker, make_record_id
 from pic.settings.field import TakeOver
 from pic.settings.parse import PiholeApi, Settings
 from pic.targets.base import NOT_CONFIGURED, values

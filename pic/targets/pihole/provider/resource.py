@@ -5,8 +5,8 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core.ip_addresses import format_ip, normalise_ip
 from pic.model import names
-from pic.model.plan import Family, LiveRecord
 from pic.model.resource_types import RECORD_TYPE, REPAIRS
+from pic.model.resources import Family, LiveRecord
 from pic.targets.pihole.client.protocol import make_invalid_error
 
 _TEXT = {"type": "string"}

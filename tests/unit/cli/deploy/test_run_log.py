@@ -11,9 +11,10 @@ from pic.cli.deploy.run_log import LogContext
 from pic.engine.outcome.events import DeployResult, Failure, Outcome
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Notice, Ref
-from pic.model.plan import LiveRecord, Plan, Record, Resource
+from pic.model.plan import Plan
 from pic.model.register import RecordEntry
 from pic.model.resource_types import RECORD_TYPE
+from pic.model.resources import LiveRecord, Record, Resource
 from pic.planning.changes import Changes, Move, Update
 from pic.planning.record_changes import RecordChanges, RecordUpdate
 from pic.run.plan_log import LogLine

@@ -9,7 +9,8 @@ import pytest
 from pic.cli.doctor import contents, public_dns
 from pic.cli.doctor.public_dns import MOST_HOSTS, NAME
 from pic.model.access_control.access import Access
-from pic.model.plan import Plan, Record, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Record, Resource
 from pic.model.spec import Spec
 from pic.report.findings import Finding
 from pic.settings.parse import Settings

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from pic.core.errors import PiholeError
-from pic.model.plan import LiveRecord
 from pic.model.read_failures import UnresponsiveTarget
+from pic.model.resources import LiveRecord
 from pic.settings.parse import Settings, TargetName
 from pic.settings.stack_file import StackFile
 from pic.snapshot import snapshot_file

@@ -6,7 +6,8 @@ import pytest
 
 from pic.engine.declare.hooks import Hooks
 from pic.model.ingress import Owner
-from pic.model.plan import LiveRecord, Plan
+from pic.model.plan import Plan
+from pic.model.resources import LiveRecord
 from pic.planning.ownership.owner_kinds import Ownership
 from pic.snapshot.assemble import RawSnapshot, build_snapshot
 from pic.targets.base.hooks import HookContext

@@ -9,7 +9,7 @@ import pytest
 from pic.backend import state as states
 from pic.engine.declare import scope, stack_outputs
 from pic.engine.outcome.events import Outcome, parse_resource_name
-from pic.model.plan import Resource
+from pic.model.resources import Resource
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 from tests.support import driving

@@ -16,7 +16,7 @@ from pic.engine.drive.preview import run_preview
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.engine.prepare import repair
 from pic.model.names import BUCKET_TYPE
-from pic.model.plan import LiveResource
+from pic.model.resources import LiveResource
 from pic.run import fingerprint
 from pic.settings.parse import Settings
 from tests.support import driving

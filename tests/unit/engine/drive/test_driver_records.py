@@ -13,9 +13,10 @@ from pic.engine.outcome.events import DeployResult, Failure, Outcome
 from pic.engine.prepare import repair
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Verdict
-from pic.model.plan import LiveRecord, Plan, Record
+from pic.model.plan import Plan
 from pic.model.read_failures import UnresponsiveTarget
 from pic.model.resource_types import RECORD_TYPE
+from pic.model.resources import LiveRecord, Record
 from pic.model.snapshot import Snapshot
 from pic.planning import changes as comparing
 from pic.planning.dns.requests import MANAGED_HOSTS

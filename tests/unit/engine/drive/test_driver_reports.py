@@ -8,7 +8,7 @@ from pic.engine.declare.hooks import EventShares, Hooks, compute_event_shares
 from pic.engine.drive import driver
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.model.ingress import Owner
-from pic.model.plan import LiveRecord, Record
+from pic.model.resources import LiveRecord, Record
 from pic.planning.changes import Changes, Move, Update
 from pic.planning.record_changes import RecordChanges, RecordUpdate
 from pic.targets.base.hooks import HookContext

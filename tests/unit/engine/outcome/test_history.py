@@ -10,9 +10,9 @@ from pic.engine.outcome import history as past
 from pic.model import names
 from pic.model.access_control.access import Access
 from pic.model.names import BUCKET_TYPE as CONFIG_MAP
-from pic.model.plan import FieldChange
 from pic.model.register import GoneBy, HostEntry
 from pic.model.resource_types import PUBLIC_TYPE
+from pic.model.resources import FieldChange
 from pic.model.serialise import UNSETTLED
 from pic.planning.explain.past import (
     ADOPTED,

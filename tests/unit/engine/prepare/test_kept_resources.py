@@ -8,7 +8,7 @@ from pic.engine.prepare import kept_resources
 from pic.model.ingress import Deletion
 from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Resource
+from pic.model.resources import LiveResource, Resource
 from pic.targets.base.interface import Declaration
 from tests.support import driving
 from tests.support.deployed import A, B, C, make_context, make_live, make_state, wanted

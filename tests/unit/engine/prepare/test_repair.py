@@ -8,8 +8,9 @@ from pic.backend.state import StackState
 from pic.engine.prepare import repair
 from pic.model.ingress import Owner
 from pic.model.names import STACK_LABEL
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
 from pic.model.register import Bucket, Register
+from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import Spec
 from pic.planning.changes import Changes, Move

@@ -2,7 +2,8 @@
 
 from pic.backend.state import StackState, StateRecord
 from pic.engine.prepare import repair
-from pic.model.plan import LiveRecord, Plan, Record
+from pic.model.plan import Plan
+from pic.model.resources import LiveRecord, Record
 from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.record_changes import RecordChanges

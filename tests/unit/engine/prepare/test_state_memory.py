@@ -9,7 +9,7 @@ from pic.engine.prepare import last_run, state_memory
 from pic.model.ingress import Owner
 from pic.model.names import BUCKET_LABEL, STACK_ID_LABEL, STACK_LABEL
 from pic.model.notices import Reason
-from pic.model.plan import LiveResource, Plan, Record
+from pic.model.plan import Plan
 from pic.model.register import (
     Bucket,
     RecordEntry,
@@ -18,6 +18,7 @@ from pic.model.register import (
     StateMemory,
     choose_bucket,
 )
+from pic.model.resources import LiveResource, Record
 from pic.model.spec import HttpConfig
 from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.run.run_context import RunContext

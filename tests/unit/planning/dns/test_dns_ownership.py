@@ -7,9 +7,9 @@ import pytest
 from pic.core.errors import PiholeError
 from pic.model.ingress import Ingress, Rule
 from pic.model.notices import Reason
-from pic.model.plan import LiveRecord
 from pic.model.read_failures import UnresponsiveTarget
 from pic.model.register import RecordEntry, Register, RegisterStatus, StateMemory
+from pic.model.resources import LiveRecord
 from pic.model.snapshot import Snapshot
 from pic.planning.dns.requests import MANAGED_HOSTS, REGISTER, TARGET_IP
 from pic.planning.ownership.owner_kinds import Ownership

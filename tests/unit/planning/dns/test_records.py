@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from pic.model.ingress import Ingress, Owner, Rule
-from pic.model.plan import Record
+from pic.model.resources import Record
 from pic.model.snapshot import Snapshot
 from pic.planning.decision_log import DecisionLog
 from pic.planning.dns import records as dns_records

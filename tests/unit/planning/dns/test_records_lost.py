@@ -5,8 +5,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from pic.model.plan import Record
 from pic.model.register import RecordEntry
+from pic.model.resources import Record
 from pic.planning.decision_log import DecisionLog
 from pic.planning.dns.records import report_lost_records
 from pic.planning.ownership.owner_kinds import Ownership

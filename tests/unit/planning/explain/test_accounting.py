@@ -6,7 +6,8 @@ import pytest
 
 from pic.model.ingress import Deletion, Ingress, Rule
 from pic.model.notices import Ending
-from pic.model.plan import LiveRecord, LiveResource, Plan
+from pic.model.plan import Plan
+from pic.model.resources import LiveRecord, LiveResource
 from pic.model.snapshot import Snapshot, Unreadable
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.dns.requests import REGISTER, TARGET_IP

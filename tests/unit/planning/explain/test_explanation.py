@@ -6,8 +6,8 @@ import pytest
 
 from pic.model.ingress import Ingress
 from pic.model.notices import Ending
-from pic.model.plan import LiveRecord
 from pic.model.register import RecordEntry
+from pic.model.resources import LiveRecord
 from pic.model.snapshot import Snapshot, Unreadable
 from pic.planning import changes as comparing
 from pic.planning.decision_log import FullDecisionLog

@@ -6,8 +6,8 @@ The numbers are those of the attacks that the guard has to withstand (docs/safet
 from dataclasses import replace
 
 from pic.model.notices import Reason, Verdict
-from pic.model.plan import LiveRecord
 from pic.model.register import GoneBy, RecordEntry, choose_bucket
+from pic.model.resources import LiveRecord
 from pic.settings.parse import Settings, Tenants
 from tests.support.memories import entry, register
 from tests.support.tenants import (

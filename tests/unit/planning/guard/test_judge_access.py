@@ -8,7 +8,8 @@ from pic.model.access_control.access import Access, parse_rule
 from pic.model.ingress import Ingress
 from pic.model.notices import Verdict
 from pic.model.operators import Schema
-from pic.model.plan import Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
 from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, live, plan, settled

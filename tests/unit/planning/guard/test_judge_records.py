@@ -6,8 +6,9 @@ import pytest
 
 from pic.model.ingress import Ingress, Rule
 from pic.model.notices import Notice, Reason, Ref, Verdict
-from pic.model.plan import LiveRecord, Plan
+from pic.model.plan import Plan
 from pic.model.register import GoneBy, RecordEntry, StateMemory
+from pic.model.resources import LiveRecord
 from pic.model.snapshot import Snapshot
 from pic.planning.dns import records as dns_records
 from pic.planning.dns.requests import REGISTER

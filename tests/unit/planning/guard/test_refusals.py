@@ -6,7 +6,7 @@ import pytest
 
 from pic.core.errors import RefusedError
 from pic.model.notices import Held, Verdict
-from pic.model.plan import LiveRecord, LiveResource, Resource
+from pic.model.resources import LiveRecord, LiveResource, Resource
 from pic.model.spec import Spec
 from pic.planning.changes import Changes, Move, Weakening
 from pic.planning.guard import refusals as guard

@@ -12,8 +12,9 @@ from pic.core.errors import RefusedError
 from pic.model import bucket_data, names
 from pic.model.access_control.access import Access, AccessRule
 from pic.model.ingress import Owner
-from pic.model.plan import Plan, Record, Resource
+from pic.model.plan import Plan
 from pic.model.register import choose_bucket
+from pic.model.resources import Record, Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import HttpConfig, Spec
 from pic.planning import plan as planning

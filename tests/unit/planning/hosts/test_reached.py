@@ -7,8 +7,8 @@ import pytest
 from pic.model.access_control.access import Rewrite
 from pic.model.backends import Backend
 from pic.model.ingress import PathType, Service, ServicePort
-from pic.model.plan import Resource
 from pic.model.published import Detail, Published, Site
+from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import Spec, TunnelRef
 from pic.planning.hosts import reached

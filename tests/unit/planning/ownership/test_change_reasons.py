@@ -5,8 +5,9 @@ from dataclasses import replace
 import pytest
 
 from pic.model.ingress import Ingress
-from pic.model.plan import LiveRecord, Plan
+from pic.model.plan import Plan
 from pic.model.register import RecordEntry
+from pic.model.resources import LiveRecord
 from pic.model.snapshot import Unreadable
 from pic.planning.dns.requests import REGISTER, TARGET_IP
 from tests.support.memories import entry, register

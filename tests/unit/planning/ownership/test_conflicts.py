@@ -8,8 +8,8 @@ import pytest
 from pic.model.access_control.access import Access
 from pic.model.ingress import Deletion
 from pic.model.notices import Reason, Verdict
-from pic.model.plan import LiveRecord, Maker
 from pic.model.register import Register, format_time, parse_time
+from pic.model.resources import LiveRecord, Maker
 from pic.model.snapshot import Snapshot
 from pic.planning.dns.requests import REGISTER, TARGET_IP
 from pic.planning.ownership.owner_kinds import Ownership

@@ -12,7 +12,7 @@ from pic.model.names import (
     UID_LABEL,
     make_label_value,
 )
-from pic.model.plan import LiveResource
+from pic.model.resources import LiveResource
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.owner_kinds import OwnerKind, Ownership
 from pic.snapshot.operator_object import OperatorObject

@@ -5,9 +5,10 @@ from dataclasses import replace
 import pytest
 
 from pic.model.host_kinds import SCHEMA_API
-from pic.model.plan import LiveRecord, Plan
+from pic.model.plan import Plan
 from pic.model.published import Known
 from pic.model.register import GoneBy, RecordEntry, Register, RegisterStatus, StateMemory
+from pic.model.resources import LiveRecord
 from pic.model.snapshot import Snapshot
 from pic.planning.guard import refusals as guard
 from pic.run import plan_steps, stack_config

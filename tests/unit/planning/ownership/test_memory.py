@@ -9,7 +9,6 @@ from pic.model.access_control.access import Access
 from pic.model.ingress import Owner
 from pic.model.marks import FlagMark
 from pic.model.names import STACK_LABEL, make_labels, make_object_name
-from pic.model.plan import LiveResource
 from pic.model.register import (
     Bucket,
     GoneBy,
@@ -19,6 +18,7 @@ from pic.model.register import (
     RegisterStatus,
     StateMemory,
 )
+from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.memory_builder import assemble_memory

@@ -16,7 +16,7 @@ from pic.model.names import (
     make_labels,
     make_object_name,
 )
-from pic.model.plan import LiveResource
+from pic.model.resources import LiveResource
 from pic.planning.ownership.owner_kinds import OwnerKind, Ownership
 from pic.snapshot.operator_object import OperatorObject
 

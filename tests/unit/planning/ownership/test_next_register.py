@@ -8,7 +8,6 @@ import pytest
 from pic.model.decisions import Absent, Exposed, HostDecision, RecordDecision, make_planned_fate
 from pic.model.ingress import Owner
 from pic.model.names import STACK_LABEL
-from pic.model.plan import LiveResource, Record, Resource
 from pic.model.register import (
     Bucket,
     GoneBy,
@@ -19,6 +18,7 @@ from pic.model.register import (
     StateMemory,
     choose_bucket,
 )
+from pic.model.resources import LiveResource, Record, Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.planning.ownership.buckets import list_changed_buckets

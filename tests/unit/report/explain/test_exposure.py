@@ -7,9 +7,9 @@ import pytest
 
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveRecord, LiveResource
 from pic.model.problems import Link, State
 from pic.model.register import HostEntry, RecordEntry
+from pic.model.resources import LiveRecord, LiveResource
 from pic.model.snapshot import Snapshot, Unreadable
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.dns.requests import REGISTER

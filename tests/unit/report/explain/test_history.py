@@ -5,8 +5,8 @@ import io
 from dataclasses import replace
 
 from pic.model.host_kinds import IN_PANGOLIN, OF_OPERATOR
-from pic.model.plan import FieldChange
 from pic.model.register import Register
+from pic.model.resources import FieldChange
 from pic.planning.explain.past import (
     REGISTER,
     Deployment,

@@ -6,7 +6,8 @@ from pic.model.backends import Backend
 from pic.model.host_kinds import IN_PANGOLIN, OF_OPERATOR
 from pic.model.ingress import Owner
 from pic.model.notices import Held, Notice, Reason, Verdict, format_approval_digests
-from pic.model.plan import FieldChange, LiveResource, Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import FieldChange, LiveResource, Resource
 from pic.model.spec import HttpConfig, Spec
 from pic.planning.changes import Changes, Update
 from pic.report.plans import text

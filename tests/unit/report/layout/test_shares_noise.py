@@ -4,7 +4,8 @@ from dataclasses import replace
 
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import Plan, Record
+from pic.model.plan import Plan
+from pic.model.resources import Record
 from pic.planning.changes import Changes, Weakening
 from pic.planning.record_changes import RecordChanges
 from pic.report import event_texts

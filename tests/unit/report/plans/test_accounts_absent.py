@@ -3,7 +3,8 @@
 import pytest
 
 from pic.model.notices import Ending, HostOutcome, Ref, SourceAccount
-from pic.model.plan import Plan, Record
+from pic.model.plan import Plan
+from pic.model.resources import Record
 from pic.planning.changes import Changes
 from pic.planning.host_views import (
     build_host_views,

@@ -8,8 +8,9 @@ from pic.core.errors import TargetError
 from pic.model.files import Change, Unrendered
 from pic.model.host_status import HostStatus, PlanState
 from pic.model.notices import Ending, Held, HostOutcome, Notice, Reason, Ref, SourceAccount, Verdict
-from pic.model.plan import OutsideChange, OutsideExposure, Plan, Record
+from pic.model.plan import OutsideChange, OutsideExposure, Plan
 from pic.model.read_failures import ReadFailure
+from pic.model.resources import Record
 from pic.planning.changes import Changes, Move, Update
 from pic.planning.guard.refusals import Refusal
 from pic.planning.record_changes import RecordChanges

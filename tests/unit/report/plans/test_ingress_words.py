@@ -8,7 +8,7 @@ from pic.model.access_control.access import Access
 from pic.model.backends import Backend, HealthCheck
 from pic.model.ingress import Owner, PathType
 from pic.model.knowledge import Basis, Knowledge
-from pic.model.plan import FieldChange, Resource
+from pic.model.resources import FieldChange, Resource
 from pic.model.spec import HttpConfig, Spec
 from pic.planning.changes import Update
 from pic.planning.sources.paths import translate

@@ -14,7 +14,8 @@ from pic.core.text import make_visible
 from pic.forge import inert, offer
 from pic.model.backends import Backend
 from pic.model.notices import Ending, Notice, Reason, Ref, SourceAccount
-from pic.model.plan import FieldChange, Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import FieldChange, Resource
 from pic.model.spec import HttpConfig, Spec
 from pic.planning.changes import Changes, Update
 from pic.planning.guard.refusals import Refusal

@@ -9,7 +9,8 @@ from pic.model.access_control.access import parse_rule
 from pic.model.access_control.policy import AccessLevel
 from pic.model.backends import Backend
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.plan import Plan
+from pic.model.resources import LiveResource, Resource
 from pic.model.serialise import Json
 from pic.model.spec import HttpConfig, Spec
 from pic.planning.changes import Changes, Move, Update, Weakening

@@ -8,8 +8,9 @@ from pic.model.access_control.access import Access
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.backends import Backend
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import FieldChange, Plan, Resource
+from pic.model.plan import Plan
 from pic.model.resource_id import ResourceId
+from pic.model.resources import FieldChange, Resource
 from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.planning.changes import Changes, Update, Weakening
 from pic.report import hosts_output

@@ -10,7 +10,8 @@ from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.host_status import PlanState
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Plan, Record, Resource
+from pic.model.plan import Plan
+from pic.model.resources import UNKNOWN_ACCESS, FieldChange, LiveResource, Record, Resource
 from pic.model.spec import Spec, TunnelRef
 from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.report.layout.sections import Section

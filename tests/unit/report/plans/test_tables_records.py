@@ -5,7 +5,8 @@ import re
 from dataclasses import replace
 
 from pic.model.ingress import Owner
-from pic.model.plan import LiveRecord, Plan, Record
+from pic.model.plan import Plan
+from pic.model.resources import LiveRecord, Record
 from pic.planning.changes import Changes
 from pic.planning.record_changes import RecordChanges, RecordUpdate
 from pic.report import page

@@ -6,7 +6,8 @@ from pic.model.backends import Backend
 from pic.model.host_status import PlanState
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import FieldChange, LiveResource, Plan, Record, Resource
+from pic.model.plan import Plan
+from pic.model.resources import FieldChange, LiveResource, Record, Resource
 from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.planning.guard.refusals import Refusal

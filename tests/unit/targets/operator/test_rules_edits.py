@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 from pic.model.notices import Level, Notice, Reason, Ref
-from pic.model.plan import LiveResource
 from pic.model.resource_types import KIND
+from pic.model.resources import LiveResource
 from pic.model.spec import HttpConfig, TunnelRef
 from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, live, plan

@@ -1,7 +1,7 @@
 """Tests how a planned spec is compared with a resource in Pangolin."""
 
 from pic.model.backends import Backend
-from pic.model.plan import FieldChange
+from pic.model.resources import FieldChange
 from pic.model.spec import Spec
 from pic.targets.pangolin_api import spec_changes
 

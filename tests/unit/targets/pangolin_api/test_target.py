@@ -9,10 +9,11 @@ import pytest
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.model.backends import Backend
-from pic.model.plan import Plan, Resource
+from pic.model.plan import Plan
 from pic.model.published import DetailLevel, PublicResource, Published, Question
 from pic.model.register import Register
 from pic.model.resource_id import ResourceId
+from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.planning.ownership.owner_kinds import Ownership

@@ -2,8 +2,8 @@
 
 import pytest
 
-from pic.model.plan import LiveRecord
 from pic.model.register import RecordEntry, Register, RegisterStatus, StateMemory
+from pic.model.resources import LiveRecord
 from pic.model.snapshot import Snapshot
 from pic.planning.ownership.markers import has_unclear_maker
 from pic.planning.ownership.memory_builder import assemble_memory

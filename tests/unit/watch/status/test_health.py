@@ -8,8 +8,9 @@ import pytest
 from pic.core.errors import TargetError
 from pic.model.host_status import HostStatus, PlanState
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict
-from pic.model.plan import Family, Plan, Record, Resource
+from pic.model.plan import Plan
 from pic.model.read_failures import ReadFailure
+from pic.model.resources import Family, Record, Resource
 from pic.model.spec import Spec
 from pic.watch.status.health import Health
 from pic.watch.status.metrics import Histogram, MetricValues

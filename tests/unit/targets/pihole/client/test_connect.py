@@ -5,7 +5,7 @@ import pytest
 
 from dev.pihole import PiHole
 from pic.core.errors import FailureClass
-from pic.model.plan import LiveRecord
+from pic.model.resources import LiveRecord
 from pic.settings.parse import PiholeApi, Settings, TakeOver
 from pic.targets.pihole.client.connect import (
     PiholeContents,

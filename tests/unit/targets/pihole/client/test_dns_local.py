@@ -8,7 +8,7 @@ import pytest
 
 from dev.pihole import Fault, PiHole
 from pic.core.errors import FailureClass
-from pic.model.plan import Family, LiveRecord
+from pic.model.resources import Family, LiveRecord
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client.dns_local import RECORDS_PATH, DnsLocal
 from pic.targets.pihole.client.http import PiholeClient

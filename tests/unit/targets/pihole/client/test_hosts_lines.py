@@ -1,7 +1,7 @@
 import pytest
 
 from pic.core.errors import FailureClass, PiholeError
-from pic.model.plan import Family, LiveRecord, Maker
+from pic.model.resources import Family, LiveRecord, Maker
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client.hosts_lines import (
     LineChange,

@@ -1,7 +1,7 @@
 """Tests which requests carry changes of lines to Pi-hole."""
 
 from pic.core.errors import FailureClass
-from pic.model.plan import Family
+from pic.model.resources import Family
 from pic.targets.pihole.client.hosts_lines import LineChange, make_rules, merge_edits
 from pic.targets.pihole.client.lines import compact, format_shared_line
 from pic.targets.pihole.client.protocol import RecordEdit

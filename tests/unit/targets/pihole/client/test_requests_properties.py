@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from pic.model.plan import Family
+from pic.model.resources import Family
 from pic.targets.pihole.client.hosts_lines import find_lost_lines, make_rules, merge_edits
 from pic.targets.pihole.client.lines import format_shared_line, is_ours, parse
 from pic.targets.pihole.client.protocol import RecordEdit

@@ -6,7 +6,7 @@ import pytest
 
 from dev.pihole import Fault, PiHole
 from pic.core.errors import FailureClass
-from pic.model.plan import Family, LiveRecord
+from pic.model.resources import Family, LiveRecord
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client.lines import compact, format_shared_line
 from pic.targets.pihole.client.protocol import RecordEdit

@@ -7,7 +7,7 @@ from typing import Any, TypeVar
 import pytest
 
 from pic.core.errors import FailureClass, PicError, PiholeError
-from pic.model.plan import Family, LiveRecord
+from pic.model.resources import Family, LiveRecord
 from pic.targets.pihole.client.protocol import RecordEdit
 from pic.targets.pihole.provider.batching import WIDE, Batcher, Window, choose_window
 from tests.support.pihole import MemoryPihole

@@ -12,8 +12,8 @@ from google.protobuf import empty_pb2
 from pulumi.runtime.proto import provider_pb2 as proto
 
 from pic.core.errors import FailureClass, PiholeError
-from pic.model.plan import LiveRecord
 from pic.model.resource_types import RECORD_TYPE
+from pic.model.resources import LiveRecord
 from pic.pihole import plugin
 from pic.settings.parse import Settings, TakeOver
 from pic.targets.pihole.provider.provider import PiholeProvider

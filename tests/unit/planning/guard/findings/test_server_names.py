@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from pic.model.notices import Reason, Verdict
-from pic.model.plan import LiveRecord
 from pic.model.register import GoneBy, RecordEntry
+from pic.model.resources import LiveRecord
 from pic.model.servers import Server, make_key
 from pic.planning.dns.requests import REGISTER
 from pic.report.plans.text import render_held
