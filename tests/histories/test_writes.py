@@ -166,6 +166,21 @@ def test_a_password_that_pic_writes_again_is_told_and_is_not_of_others(stack, st
     assert stack.diff() == ""
 
 
+@pytest.mark.parametrize("secret", ["gone", "unlabelled"])
+@pytest.mark.parametrize("step", [Lose("state"), Edit("a", "password", value=True)])
+def test_no_write_is_told_of_a_password_whose_secret_is_unusable(stack, step, secret):
+    stack.up(Apply("red/a", LOCK))
+    stack.do(step)
+    before = stack.password_id()
+
+    said = stack.up(Secret("red", secret), full=True, code=6)
+
+    assert (stack.password_id(), "→ Secret" in said) == (before, False)
+    stack.up(Secret("red", "first"))
+    assert stack.password_id() != before
+    assert stack.diff() == ""
+
+
 def test_a_run_with_nothing_to_do_writes_nothing_and_a_confirmation_raises_no_serial(stack):
     stack.up(Apply("red/a", LOCK), Apply("red/b"))
     objects, entries = json.dumps([*stack.cluster.objects.values()]), stack.entries("pic-1")
