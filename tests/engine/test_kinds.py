@@ -106,15 +106,15 @@ def test_a_password_is_written_once_for_each_change(stage, pangolin):
     assert "-word" not in stage.state_file.read_text()
 
 
-def test_a_lost_state_and_a_deleted_secret_are_a_warning(stage, pangolin):
+def test_a_lost_state_and_a_deleted_secret_keep_the_password_and_fail_the_run(stage, pangolin):
     stage.settings(readSecrets=True)
     secret(stage, "first-word")
     ingress(stage, LOCKED)
     pic(stage, "up")
     stage.cluster.api.request("DELETE", f"/api/v1/namespaces/{stage.name}/secrets/door")
     stage.lose_state()
-    assert "SecretUnusable" in pic(stage, "up")
-    assert passwords(pangolin) == 1
+    run = stage.pic("up")
+    assert (run.code, "SecretUnusable" in run.err, passwords(pangolin)) == (6, True, 1)
 
 
 def test_a_host_becomes_private_and_public_again_beside_a_port(stage, pangolin):

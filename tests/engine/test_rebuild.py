@@ -57,7 +57,7 @@ def new_cluster(tools, pangolin, pihole):
             piholeUrl=pihole.url,
             piholeTargetIp=IP,
             sources=["ingress", "httproute"],
-            gateways=[{**entry, "status": "ignore"}],
+            gateways=[{**entry, "status": "ignore", "trusted": ["GatewayClass any"]}],
             controllers=[{"class": "traefik", "service": "edge/traefik:443"}],
             hostPolicy={NAME: [f"*.{NAME}.example"]},
         )

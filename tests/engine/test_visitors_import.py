@@ -54,7 +54,7 @@ STAYING = {
 DIFFERING = {
     "shop": ("/api",),
     "paperless": ("health check",),
-    "jellyfin": ("health check", "192.168.1.20:8096"),
+    "jellyfin": ("health check", "jellyfin.media:8096"),
     "desktop": ("X-Forwarded-Prefix", "/guacamole/"),
     "pdf": ("X-Forwarded-Prefix", "/app"),
     "tools": ("/app",),

@@ -124,13 +124,13 @@ def test_a_withheld_list_stops_no_other_host_and_fails_what_it_leaves_open(way):
 
     way.pangolin.forbid("listSiteResources")
     way.ask("www", BLOCK)
-    way.up()
+    # Only this message has both the host and the permission that is missing.
+    facts = way.stage.host("inside"), "listSiteResources"
+    assert mentions("".join(way.up(code=1).complaints), *facts)
     assert (way.reach("www"), way.pangolin.store.private) == ("blocked", private)
 
     way.ask("inside", PRIVATE | BLOCK)
     way.stage.delete_ingress("old")
-    # Only this message has both the host and the permission that is missing.
-    facts = way.stage.host("inside"), "listSiteResources"
     assert any(all(fact in it for fact in facts) for it in way.up().warnings)
     way.ask("new")
     assert mentions("".join(way.up(code=1).complaints), *facts)
