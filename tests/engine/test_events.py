@@ -13,7 +13,8 @@ ODD = f"{PREFIX}one-odd-word"
 
 def test_an_ingress_gets_an_event_for_each_change_and_a_warning_only_once(stage: Stage) -> None:
     uid = stage.ingress("web", "www", "old")["metadata"]["uid"]
-    # An unknown name would refuse a new host without a login.
+    # By default, an unknown name refuses a new host.
+    stage.settings(foreignProtection="warn")
     stage.ingress("odd", "odd", annotations={ODD: "x", f"{PREFIX}sso": "true"})
     stage.up()
     www, old, odd = (stage.host(word) for word in ("www", "old", "odd"))
