@@ -280,3 +280,13 @@ def test_an_unsure_sign_refuses_only_the_new_host(written):
     planned = plan(ingress(written, OLD, NEW))
 
     assert [(it.host, it.policy.level) for it in planned.resources] == [(OLD, "public")]
+
+
+@pytest.mark.parametrize("has_sso", [True, False])
+def test_the_refusal_for_an_unknown_key_advises_sso_only_if_that_is_not_set(has_sso):
+    written = {f"{PREFIX}one-odd-word": "x"} | ({f"{PREFIX}sso": "true"} if has_sso else {})
+
+    result = plan(ingress(written, OLD, NEW), foreign_protection=ForeignProtection.HOLD)
+
+    [refusal] = (it.message for it in result.notices if "is not exposed" in it.message)
+    assert (f"{PREFIX}sso" in refusal) is not has_sso
