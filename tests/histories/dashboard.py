@@ -48,6 +48,7 @@ class Live(NamedTuple):
         targets: Its sites, addresses and ports.
         is_shared: Whether it is under a shared policy.
         headers: The names of the headers that it sets in requests.
+        has_spare: Whether it has a disabled target, which only the dashboard can add.
     """
 
     key: tuple
@@ -57,6 +58,7 @@ class Live(NamedTuple):
     targets: frozenset
     is_shared: bool = False
     headers: frozenset = frozenset()
+    has_spare: bool = False
 
 
 def lives(store, host):
@@ -100,7 +102,9 @@ def _public(store, row):
     listed = json.loads(row["headers"]) if isinstance(row["headers"], str) else row["headers"]
     headers = frozenset(it["name"] for it in listed or ())
     stack = stack_in(row["niceId"])
-    return Live((False, number), door, stack, backends(targets), targets, is_shared, headers)
+    has_spare = not all(it["enabled"] for it in store.targets_of(number))
+    key = False, number
+    return Live(key, door, stack, backends(targets), targets, is_shared, headers, has_spare)
 
 
 def _private(row):

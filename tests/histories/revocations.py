@@ -217,6 +217,9 @@ class Revocations:
     def _may_block(self, case, old, statements):
         if not old.door.has_login or admitted(old.door) & STRANGERS or old.headers:
             return True
+        # A host whose deletion would lose a disabled target is closed instead.
+        if old.has_spare and not case.asks:
+            return True
         # Once the loss of the login is approved, the block stands in for what these ask for.
         if any(ask.requires_login or ask.is_unclear or ask.has_foreign_key for ask in case.wishes):
             return True

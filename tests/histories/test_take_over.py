@@ -57,3 +57,16 @@ def test_a_login_that_pic_remembers_still_counts_on_an_open_resource():
         stack.up(Create("a", {}), Apply("red/a"), take_over="a", code=8)
 
         assert not world.violations, account(world)
+
+
+def test_a_disabled_target_outlasts_a_take_over_and_closes_the_host_when_it_is_removed():
+    with new_world() as world:
+        stack = Stack(world)
+        made = Create("a", targets=("/hook api.red.svc:80", "/admin 10.43.0.10:80 disabled"))
+        stack.up(made, Apply("red/a", SSO), take_over="a", acknowledge="a")
+
+        said = stack.up(Delete("red/a"), code=8)
+
+        assert "10.43.0.10:80" in said
+        assert stack.door().blocked
+        assert not world.violations, account(world)
