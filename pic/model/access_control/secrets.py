@@ -30,6 +30,10 @@ class Secret:
     is_forbidden: bool = False
     warnings: Mapping[str, str] = field(default_factory=dict)
 
+    def get_obstacle(self, credential: str) -> str:
+        """Return why it cannot serve a credential, with the remedy; empty if it may."""
+        return self.problem or self.flaws.get(credential, "")
+
 
 class Stamp(NamedTuple):
     """Names one version of a Secret. As text, it is the value of a credential in `Access`.

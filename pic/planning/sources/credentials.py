@@ -114,8 +114,7 @@ def check_secret(
         )
     else:
         secret = secrets.get(Stamp.of(name)[:2], Secret())
-        # A `problem` concerns the whole Secret, and a flaw only its use for one credential.
-        why = secret.problem or secret.flaws.get(credential, "")
+        why = secret.get_obstacle(credential)
     return Problem(Reason.SECRET_UNUSABLE, f"{key}: {why}", annotation=key) if why else None
 
 
