@@ -127,7 +127,8 @@ class ProxyRules:
             case.run.notices.put(exposure.make_list_block_notice(virtual_host, bypassed, about))
             fate = replace(fate, resource=fate.resource.with_block())
         elif unapproved.blocks:
-            fate = make_block(case, fate.resource, policy, UNWRITABLE)
+            reason = "A route has a filter that pic does not know"
+            fate = make_block(case, fate.resource, policy, reason)
             if case.name not in self._reported:
                 why = exposure.describe_unknown_filters(virtual_host, unapproved.on_new_routes)
                 problem = block_texts.make_block_problem(

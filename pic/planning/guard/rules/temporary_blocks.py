@@ -29,7 +29,6 @@ from pic.planning import block_texts
 from pic.planning.desired import ProtectionRequest
 from pic.planning.guard import kinds
 from pic.planning.guard.rules.cases import GuardRun, HostCase
-from pic.planning.guard.rules.holds import UNWRITABLE
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access, invalid_blocks
 from pic.planning.hosts.protection_requests import find_request
@@ -95,7 +94,7 @@ def block_unfinished_move(case: HostCase, fate: Fate) -> Fate:
     problem = block_texts.make_block_problem(Reason.HOST_FAILED, host.id, cause)
     case.run.notices.put(problem.to_notice(host.about))
     blocked = replace(resource, spec=resource.spec.with_policy(policy))
-    return Blocked(blocked, host.approved, UNWRITABLE)
+    return Blocked(blocked, host.approved, "Its move to another namespace was interrupted")
 
 
 def keep_login_requirement(case: HostCase, fate: Fate) -> Fate:

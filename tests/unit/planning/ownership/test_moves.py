@@ -71,6 +71,14 @@ def test_a_move_that_cannot_be_finished_blocks_the_host_until_it_can():
     assert (result(mended), mended.held) == (("prod", NEW, "public"), ())
 
 
+def test_a_hold_names_the_unfinished_move_as_the_cause_of_its_block():
+    world = interrupted(ingress("other.example.com"))
+
+    [held] = plan(world, settled(max_removals=0, max_removal_ratio=0)).held
+
+    assert says(held.reason, "move to another namespace was interrupted", "blocked")
+
+
 def test_the_record_of_a_finished_move_goes_with_the_next_change():
     def record(source):
         world = cluster([source], [resource_of("prod", "prod")], [entry(HOST, last_move=MOVE)])
