@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 from pic.model.files import Change, FilesRead, Unrendered
 from pic.model.notices import Notice
 from pic.model.plan import OutsideExposure, Plan
+from pic.model.register import RegisterStatus
 from pic.planning.decision_log import DecisionLog, FullDecisionLog
 from pic.planning.guard import refusals as guard
 from pic.planning.guard.findings.withdrawal import is_withdrawn_by_one_source
@@ -20,6 +21,8 @@ from pic.run.run_context import RunContext, gather_context
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
 from pic.settings.stack_file import PROJECT
+
+_UNREAD_REGISTER = (RegisterStatus.ABSENT, RegisterStatus.FORBIDDEN)
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,6 +82,7 @@ class Comparison:
             explainer=explanation_inputs.build_explainer(self.context),
             findings=self.findings,
             outages=self.outages,
+            hold_doubt=_explain_hold_doubt(self.context),
         )
         # Without a branch, all notices are shown.
         if self.notices_before is None:
@@ -88,6 +92,16 @@ class Comparison:
         # `outside` has the PangolinResources that the branch itself adds, changes or removes.
         review = reviews.with_unreviewed_changes(replace(review, outside=self.outside), files)
         return reviews.hide_notices(review, self.notices_before)
+
+
+def _explain_hold_doubt(context: RunContext) -> str:
+    """Return the unknown fact on which the plan's holds depend; empty if they are certain."""
+    memory = context.memory
+    # `strict` says that the stack has had a register. Pulumi's state then has a copy of it.
+    is_missing = memory.strict and memory.stored.status in _UNREAD_REGISTER
+    if context.plan.held and is_missing and context.snapshot.state is None:
+        return "the register, which this review could not read"
+    return ""
 
 
 def compare_branch(stack: str, config: StackConfig, sources: Sources) -> Comparison:

@@ -6,7 +6,7 @@ import pytest
 
 from pic.engine.declare import stack_outputs
 from tests.support.facts import mentions
-from tests.support.rebuilding import host, new_lab
+from tests.support.rebuilding import digest, host, new_lab
 
 
 @pytest.fixture
@@ -77,3 +77,29 @@ def test_a_review_without_the_register_says_that_it_cannot_tell(lab):
     lose_register(lab)
 
     assert mentions(lab.pic("diff").out, "cannot tell", "can tell without its register")
+
+
+@pytest.mark.parametrize("output", ["text", "markdown", "html"])
+def test_a_review_without_the_register_promises_no_hold(lab, output):
+    lab.expose("a", sso="true", block_access="maybe")
+    lab.up()
+    lose_register(lab)
+    lab.expose("a", sso="true")
+
+    review = lab.pic("diff", "--output", output).out
+
+    assert mentions(review, "may be deployed without an approval")
+    assert "--acknowledge" not in review
+    assert (lab.up().code, lab.server.reach(host("a"))) == (0, "login")
+
+
+def test_a_deployment_without_the_register_still_prints_a_digest_that_works(lab):
+    lab.expose("a", sso="true")
+    lab.up()
+    lose_register(lab)
+    lab.expose("a")
+
+    held = lab.up()
+
+    assert mentions(held.out + held.err, "--acknowledge")
+    assert lab.up("--acknowledge", digest(held, host("a"))).code == 0

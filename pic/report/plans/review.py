@@ -186,6 +186,11 @@ class Review:
         return wording.get_renderer().with_stack(self.stack).format_approval(digest)
 
     @property
+    def offers_held_digests(self) -> bool:
+        """Whether a deployment would accept the digests of the held changes."""
+        return not (self.offline or self.hold_doubt)
+
+    @property
     def held_command(self) -> str:
         """The command that approves all held changes."""
         return self.format_approval(self.changes.acknowledge_all)
