@@ -1,8 +1,7 @@
 """Collects what the register has to remember of a host, once its fate is decided."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 
 from pic.model.access_control.rule_lists import Rules
 from pic.model.decisions import NO_NOTES, Declared, EntryNotes, Fate, get_remembered_resource
@@ -42,7 +41,8 @@ class EntryNoter:
             return NO_NOTES
         name = case.name
         desired = self._run.desired
-        notes = EntryNotes(
+        make_notes = partial(
+            EntryNotes,
             former_annotations=self._edits.find_baseline(name)
             if name in self._auto_approved
             else {},
@@ -54,15 +54,14 @@ class EntryNoter:
             displaced_rules=displaced_rules,
         )
         if not isinstance(fate, Declared):
-            return notes
+            return make_notes()
         waiting = case.live_subject if resource.kept or case.held else None
-        return replace(
-            notes,
+        return make_notes(
             annotations=self._edits.build_next_baseline(fate),
             login_by_default=self._has_default_login(name),
-            bypass=self._opened_names.find_lasting_bypass(resource, case.held) or notes.bypass,
+            bypass=self._opened_names.find_lasting_bypass(resource, case.held) or NO_NOTES.bypass,
             opened_behind_block=self._opened_names.is_opened_behind_block(fate),
-            cut_lists=waiting.cut_lists if waiting else notes.cut_lists,
+            cut_lists=waiting.cut_lists if waiting else NO_NOTES.cut_lists,
         )
 
     def compute_marks(self, case: HostCase, declared: Resource | None) -> tuple[EntryMark, ...]:
