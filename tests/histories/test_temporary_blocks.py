@@ -455,3 +455,22 @@ def test_a_hold_does_not_promise_to_end_the_block_for_an_invalid_value(lab):
     (held,) = deploy(lab, sso_roles="Ops, Member", block_access="flase").report["held"]
 
     assert "until you approve" not in held["reason"]
+
+
+def test_the_status_blames_no_hold_for_the_block_of_an_unfinished_move(lab):
+    deploy(lab)
+    lab.delete("a")
+    lab.expose("a", namespace="blue")
+    lab.settings["maxMoves"] = 5
+    lab.server.luck = Luck(Kill(after=0, of="write"))
+    lab.site.up("prod", lab.settings, full=False)
+    lab.server.luck = Luck()
+    lab.expose("a", namespace="blue", backend_scheme="ftp")
+
+    before = lab.pic("status")
+    assert (lab.up().held, observe(lab)) == ({}, "blocked")
+    after = lab.pic("status")
+
+    for status, state in (before, "is to be blocked"), (after, "is blocked"):
+        assert mentions(status.out, f"{A} {state}, because its move", "The status fails")
+        assert "hold" not in status.out

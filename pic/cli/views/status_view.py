@@ -290,10 +290,11 @@ def _list_unexposed_hosts(context: RunContext) -> list[Json]:
         f"the register has it, but its resource is missing. {wording.format_sentence(Deploy())}"
     )
     hosts = list(accounts.serialise_unexposed_hosts(context.plan, context.changes))
-    # These hosts are blocked without any hold, and their own rows say so.
+    # These hosts would be blocked without their hold too, and their own rows say so.
     causes = (Reason.PROTECTION_MISSING, Reason.NO_PATH_SERVES)
     blocked = {notice.host for notice in context.plan.notices if notice.reason in causes}
-    kept_down = context.kept_down - blocked
+    held = {change.host for change in context.plan.held}
+    kept_down = (context.kept_down & held) - blocked
     for host in hosts:
         if host["state"] == Ending.HELD and host["host"] in kept_down:
             host.update(down=True)
