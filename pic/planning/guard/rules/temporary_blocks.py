@@ -5,7 +5,7 @@ not exist yet. pic then blocks the host in Pangolin, or does not publish it if i
 register stores the access that the host would have without the block. So the block ends with its
 cause, and lifting it needs no approval, unlike a lasting block from `block-access`.
 
-Each public function but `block_for_now` and `make_block` is a rule that `order` calls.
+The first three functions make a block. Each other public function is a rule that `order` calls.
 """
 
 from collections.abc import Sequence
@@ -23,7 +23,7 @@ from pic.model.decisions import (
     get_declared_resource,
 )
 from pic.model.ingress import Ingress
-from pic.model.notices import NO_STOP, Notice, Problem, Reason
+from pic.model.notices import NO_STOP, Notice, Problem, Reason, Ref
 from pic.model.resources import Resource
 from pic.planning import block_texts
 from pic.planning.desired import ProtectionRequest
@@ -37,6 +37,26 @@ from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 
 _ParsedSources = Sequence[tuple[Ingress, IngressOptions]]
+
+
+def block_and_warn(case: HostCase, fate: Fate, source: Ref, cause: str) -> Fate:
+    """Block a host that is not safe, and tell `source` the outcome. `cause` follows "because"."""
+    reason, host = Reason.PROTECTION_MISSING, case.name
+    match fate := block_for_now(case, fate):
+        case Blocked():
+            problem = block_texts.make_block_problem(
+                reason, host, cause, block_texts.describe_temporary_block
+            )
+        case Unpublished():
+            problem = Problem(reason, f"{host} is not exposed, because {cause}", host)
+        case _:
+            obstacle = case.run.desired.obstacles.get(host, NO_STOP)
+            if obstacle.reason is Reason.PROTECTION_UNSUPPORTED:
+                return fate  # Planning has said that the host would be open.
+            message = f"the CRD has no blockAccess, so {host} is PUBLIC although {cause}"
+            problem = Problem(reason, message, host)
+    case.run.notices.put(problem.to_notice(source))
+    return fate
 
 
 def block_for_now(case: HostCase, fate: Fate, reason: str = "") -> Fate:
@@ -143,7 +163,7 @@ def block_if_too_wide(case: HostCase, fate: Fate, cause: str) -> Fate:
     if not (cause and host) or (isinstance(fate, Waiting) and fate.resource.spec.policy.blocked):
         return fate  # A lasting block keeps them out already.
     cause += ". Correct or approve what the other warnings name"
-    return _block_and_warn(case, host, fate, ProtectionRequest(host.about, cause))
+    return block_and_warn(case, fate, host.about, cause)
 
 
 def block_for_invalid_value(case: HostCase, fate: Fate) -> Fate:
@@ -245,40 +265,18 @@ def _block_for_request(
     """Block a host that lacks a protection. If that is only held, the hold's message says so."""
     if planned and case.held and request.is_met_by(_predict_unblocked_access(planned, host)):
         return block_for_now(case, fate, "Without this change everyone would get in")
-    return _block_and_warn(case, host, fate, request)
+    return block_and_warn(case, fate, request.source, request.cause)
 
 
 def _block_for_dropped_requirement(case: HostCase, host: HostSubject, fate: Fate) -> Fate:
     """Block a host that has lost both its login and the annotation `require-login`."""
     if not _is_login_loss_held(case):
         cause = f"it was deployed with {PREFIX}{REQUIRE_LOGIN}, and has no login"
-        return _block_and_warn(case, host, fate, ProtectionRequest(host.about, cause))
+        return block_and_warn(case, fate, host.about, cause)
     if host.live and host.live.policy.unseen_login:
         reason = "pic cannot see the login from the dashboard, and assumes that there is none"
         return block_for_now(case, fate, reason)
     return block_for_now(case, fate, "There is no login to keep")
-
-
-def _block_and_warn(
-    case: HostCase, host: HostSubject, fate: Fate, request: ProtectionRequest
-) -> Fate:
-    """Block a host that lacks a protection, and tell the source that asks for it the outcome."""
-    reason = Reason.PROTECTION_MISSING
-    match fate := block_for_now(case, fate):
-        case Blocked():
-            problem = block_texts.make_block_problem(
-                reason, host.id, request.cause, block_texts.describe_temporary_block
-            )
-        case Unpublished():
-            problem = Problem(reason, f"{host.id} is not exposed, because {request.cause}", host.id)
-        case _:
-            obstacle = case.run.desired.obstacles.get(host.id, NO_STOP)
-            if obstacle.reason is Reason.PROTECTION_UNSUPPORTED:
-                return fate  # Planning has said that the host would be open.
-            message = f"the CRD has no blockAccess, so {host.id} is PUBLIC although {request.cause}"
-            problem = Problem(reason, message, host.id)
-    case.run.notices.put(problem.to_notice(request.source))
-    return fate
 
 
 def _is_login_loss_held(case: HostCase) -> bool:
