@@ -25,7 +25,7 @@ from pic.targets.operator import declaration
 
 # It imports nothing of the bench, since that would add to the time of the yardstick.
 STACK = "dev"
-Object = dict[str, Any]
+type Object = dict[str, Any]
 
 
 def declare(objects: list[Object]) -> None:

@@ -52,7 +52,7 @@ SETTINGS = {
         "pangolinOrg=bench",
     ),
 }
-Object = dict[str, Any]
+type Object = dict[str, Any]
 
 
 def _object(kind: str, number: int, name: str, **rest: object) -> Object:

@@ -42,7 +42,7 @@ PASSWORD = "a password for the bench"  # noqa: S105 - only for this bench
 # Pi-hole runs in this process, so more queries would slow it down.
 PAUSE_SECONDS = 0.01
 
-Figures = dict[str, Any]
+type Figures = dict[str, Any]
 
 
 @dataclass(frozen=True)

@@ -75,7 +75,7 @@ def run(project: Workspace, command: Command) -> str:
         return _finish(process, command)
 
 
-def _finish(process: "Popen[str]", command: Command) -> str:
+def _finish(process: Popen[str], command: Command) -> str:
     printed, _ = process.communicate(timeout=SECONDS)
     if process.returncode not in command.good:
         tail = "\n".join(printed.splitlines()[-TAIL_LINES:])

@@ -36,7 +36,7 @@ REGISTER = f"/api/v1/namespaces/kube-system/configmaps?labelSelector={BUCKET_LAB
 ENOUGH_SECONDS = 120
 AT_ONCE = 8
 
-Object = dict[str, Any]
+type Object = dict[str, Any]
 
 
 @dataclass(frozen=True)

@@ -25,15 +25,15 @@ class Sample:
     phases: tuple[float, float, float] | None = None
 
     @classmethod
-    def between(cls, began: float, ended: float, engine: Sequence[float], mb: float) -> "Sample":
+    def between(cls, began: float, ended: float, engine: Sequence[float], mb: float) -> Sample:
         """Return the sample of a span of time, given the moments at which an engine ran."""
         seen = [at for at in engine if began <= at <= ended] or [ended]
         return cls(ended - began, mb, (seen[0] - began, seen[-1] - seen[0], ended - seen[-1]))
 
 
 # By the number of hosts, and then by what was measured.
-Samples = Mapping[int, Mapping[str, Sequence[Sample]]]
-Record = Callable[[str, Sample], None]
+type Samples = Mapping[int, Mapping[str, Sequence[Sample]]]
+type Record = Callable[[str, Sample], None]
 
 FIRST, ENGINE = "first deployment", "the engine alone"
 CHANGE, NAIVE, PULUMI = "one change", "the naive program", "pulumi up, nothing to do"

@@ -35,7 +35,7 @@ PATIENCE_SECONDS = 300
 class Watcher:
     """Represents a running watcher below its supervisor, and when each line of its log came."""
 
-    process: "Popen[str]"
+    process: Popen[str]
     log: list[tuple[float, str]] = field(default_factory=list)
 
     def read(self) -> None:

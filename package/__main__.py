@@ -3,7 +3,7 @@
 import platform
 import sys
 
-if sys.version_info < (3, 11):  # noqa: UP036 - Pulumi takes whichever python3 is on PATH
+if sys.version_info < (3, 11):
     sys.exit("Install Python 3.11 or newer: pic cannot run with " + platform.python_version())
 
 from pic.package.plugin import main

@@ -61,8 +61,8 @@ APPROVAL_SECONDS = (8.0, 12.0)
 CYCLE_SECONDS, BUSY_SECONDS = 15.0, 5.0
 LAST_RUNS = 3
 
-Range = tuple[float, float]
-Action = Callable[[], None]
+type Range = tuple[float, float]
+type Action = Callable[[], None]
 
 
 @dataclass

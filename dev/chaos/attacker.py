@@ -36,7 +36,7 @@ INGRESSES = f"/apis/networking.k8s.io/v1/namespaces/{HOSTILE}/ingresses"
 PANGOLIN_API = f"/apis/tunnel.pangolin.io/v1alpha1/namespaces/{HOSTILE}"
 RESOURCES, TUNNELS = f"{PANGOLIN_API}/pangolinresources", f"{PANGOLIN_API}/pangolintunnels"
 
-Object = dict[str, Any]
+type Object = dict[str, Any]
 
 
 @dataclass(frozen=True)

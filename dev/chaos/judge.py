@@ -24,7 +24,7 @@ PIC, FORGED = "pic", "chaos.example/forged"
 # A run may delete by what it read at its start, so this is the longest that a run takes.
 LONGEST_RUN_SECONDS = 45.0
 
-Place = tuple[str, str]  # namespace and host
+type Place = tuple[str, str]  # namespace and host
 UNPROTECTED: frozenset[str] = frozenset()
 
 

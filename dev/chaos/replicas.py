@@ -43,7 +43,7 @@ class Replicas:
     flags: Sequence[str] = ()
     kills: Counter[str] = field(default_factory=Counter)
     starts: int = 0
-    _running: dict[int, "subprocess.Popen[bytes]"] = field(default_factory=dict)
+    _running: dict[int, subprocess.Popen[bytes]] = field(default_factory=dict)
     _due_at: dict[int, float] = field(default_factory=dict)
 
     @contextmanager

@@ -8,7 +8,7 @@ from dev.chaos import judge, stage
 from dev.chaos.judge import HOSTILE, Observation
 from dev.controlplane.api import Api
 
-Object = dict[str, Any]
+type Object = dict[str, Any]
 
 
 class Verdict(NamedTuple):

@@ -22,7 +22,7 @@ PATHS = {
 PAUSE_SECONDS, IDLE_SECONDS = 0.2, 60.0
 ERRORS = (OSError, http.client.HTTPException, ValueError, KeyError)
 
-Object = dict[str, Any]
+type Object = dict[str, Any]
 
 
 @dataclass

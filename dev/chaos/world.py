@@ -21,8 +21,8 @@ SHARES = (0.4, 0.1, 0.5)  # of the Ingresses with a login, with a block and with
 PANGOLIN, OTHER = "pangolin", "nginx"
 PREFIX, REGISTER = "pangolin.ingress.k8s.io/", "pihole.io/register"
 
-Object = dict[str, Any]
-Key = tuple[str, str]
+type Object = dict[str, Any]
+type Key = tuple[str, str]
 
 
 @dataclass(frozen=True)

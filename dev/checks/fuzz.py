@@ -86,7 +86,7 @@ def _tree(rng: random.Random, text: bytes) -> bytes:
     """Put an odd value at a random place of the parsed documents."""
     try:
         documents = list(yaml.safe_load_all(text))
-    except (yaml.YAMLError, ValueError, RecursionError):
+    except yaml.YAMLError, ValueError, RecursionError:
         return text
     places = list(_places(documents))
     if places:

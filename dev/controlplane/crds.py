@@ -8,7 +8,7 @@ from dev.controlplane.api import APPLY, Api, RefusedError
 from dev.controlplane.processes import Deadline
 from dev.toolchain import gateway_api
 
-Generation = Literal["targets", "target"]
+type Generation = Literal["targets", "target"]
 
 HOME = Path(__file__).parents[1] / "crds"
 GROUP = "/apis/tunnel.pangolin.io/v1alpha1"

@@ -58,9 +58,9 @@ class Truncated(NamedTuple):
     """Cuts the answer in the middle; that of a watch, in the middle of its first chunk."""
 
 
-Fault = Answer | Reset | Slow | Truncated
+type Fault = Answer | Reset | Slow | Truncated
 # Returns None to let the API server answer. Many threads call it at once.
-Rule = Callable[[Request], Fault | None]
+type Rule = Callable[[Request], Fault | None]
 
 
 class Exchange(NamedTuple):

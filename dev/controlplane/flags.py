@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from pathlib import Path
 
-Flags = Mapping[str, object]
+type Flags = Mapping[str, object]
 
 
 def etcd(home: Path, client_port: int, peer_port: int) -> Flags:

@@ -7,7 +7,6 @@ import subprocess
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack
 from pathlib import Path
-from types import MappingProxyType
 from typing import Self
 
 from dev import toolchain
@@ -21,7 +20,7 @@ from dev.controlplane.processes import Child, Deadline, Spawner, kill
 from dev.controlplane.workdir import WorkDir
 
 START_SECONDS = 60.0
-DEFAULT_USERS: Mapping[str, Sequence[str]] = MappingProxyType(
+DEFAULT_USERS: Mapping[str, Sequence[str]] = frozendict(
     {"nobody": (), "alice": ("team-a",), "bob": ("team-b",)}
 )
 

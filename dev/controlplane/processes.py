@@ -30,7 +30,7 @@ class Spawner:
             process_group=0,
         )  # fmt: skip
 
-    def start(self, name: str, argv: Sequence[str], log: Path) -> "Child":
+    def start(self, name: str, argv: Sequence[str], log: Path) -> Child:
         """Start a program with its output in a file.
 
         Raises:

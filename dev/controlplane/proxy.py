@@ -63,7 +63,7 @@ class Proxy:
     url: str
     kubeconfig: Path
     rule: Rule
-    server: "_Server" = field(repr=False)
+    server: _Server = field(repr=False)
     log: list[Exchange] = field(default_factory=list, repr=False)
     received: int = 0
 

@@ -163,7 +163,7 @@ def _driver() -> Iterator[int]:
         process.communicate()
 
 
-def _port(process: "subprocess.Popen[str]") -> int:
+def _port(process: subprocess.Popen[str]) -> int:
     lines: list[str] = []
     for line in process.stdout or ():
         lines.append(line)

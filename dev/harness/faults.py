@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from threading import Lock
 from typing import Literal
 
-Kind = Literal["answer", "drop", "hang", "die"]
+type Kind = Literal["answer", "drop", "hang", "die"]
 
 
 @dataclass(frozen=True)

@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 FAILED, STOPPED = 1, 130
 
-Errors = tuple[type[Exception], ...]
+type Errors = tuple[type[Exception], ...]
 
 
 def main(name: str, run: Callable[[], None], expected: Errors) -> int:

@@ -66,7 +66,7 @@ class Workspace:
     @contextmanager
     def start(
         self, *command: str, stderr: int = subprocess.STDOUT, env: Mapping[str, str] | None = None
-    ) -> Iterator["subprocess.Popen[str]"]:
+    ) -> Iterator[subprocess.Popen[str]]:
         """Start a command; it and its descendants end with the block."""
         supervisor = [sys.executable, "-I", "-S", str(SUPERVISOR), str(os.getpid())]
         process = subprocess.Popen(
@@ -87,7 +87,7 @@ class Workspace:
 
     def run(
         self, *command: str, check: bool = True, env: Mapping[str, str] | None = None
-    ) -> "subprocess.CompletedProcess[str]":
+    ) -> subprocess.CompletedProcess[str]:
         """Run a command and return its output, with both streams merged.
 
         Raises:

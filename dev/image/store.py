@@ -9,7 +9,7 @@ from pathlib import Path
 from dev.toolchain.errors import ToolchainError
 from dev.toolchain.model import Echo
 
-Words = Iterable[str | Path]
+type Words = Iterable[str | Path]
 # Neither this isolation nor the driver vfs needs a container runtime or a module of the kernel.
 ISOLATION = "--isolation=chroot"
 

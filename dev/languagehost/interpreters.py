@@ -51,7 +51,7 @@ class Interpreter:
     @classmethod
     def of(
         cls, options: Mapping[str, object], root: str, program: str, *, is_plugin: bool = False
-    ) -> "Interpreter":
+    ) -> Interpreter:
         """Choose the Python of the runtime options. It need not exist yet.
 
         Raises:

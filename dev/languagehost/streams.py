@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import IO
 
 _CHUNK = 1 << 16
-_Chunk = tuple[str, bytes]
+type _Chunk = tuple[str, bytes]
 
 
 def chunks(child: subprocess.Popen[bytes]) -> Iterator[_Chunk]:
@@ -27,7 +27,7 @@ def chunks(child: subprocess.Popen[bytes]) -> Iterator[_Chunk]:
             open_.discard(name)
 
 
-def _read(name: str, stream: IO[bytes], received: "queue.SimpleQueue[_Chunk]") -> None:
+def _read(name: str, stream: IO[bytes], received: queue.SimpleQueue[_Chunk]) -> None:
     with stream:
         while chunk := os.read(stream.fileno(), _CHUNK):
             received.put((name, chunk))

@@ -12,10 +12,10 @@ pictures: toolchain ## Draws the pictures of the manual; needs Chromium
 	@$(PY) -m dev.manual.pictures
 
 # Each command names its platforms, so that every machine writes the same files. The lock for users has all, because macOS needs psutil.
-lock: COMPILE = $(VENV)/bin/uv pip compile --quiet --no-strip-extras --generate-hashes --no-header --no-annotate \
-  --python-version 3.11 \
-  --exclude-newer "$$($(PY) -c 'import time; print(time.strftime("%Y-%m-%d", time.gmtime(time.time() - 7 * 86400)))')"
-lock: setup ## Compiles the lock files
+# A release must be a week old, because most malicious or broken ones are withdrawn within days.
+lock: COMPILE = $(VENV)/bin/uv pip compile --quiet --upgrade --no-strip-extras --generate-hashes --no-header --no-annotate \
+  --python-version $(file < .python-version) --exclude-newer "7 days"
+lock: setup ## Upgrades the lock files to the latest releases
 	@for out in "requirements.txt --universal" "requirements-dev.txt --extra dev --python-platform linux"; do \
 	  $(COMPILE) --constraint dev/constraints.txt pyproject.toml --output-file $$out || exit; done
 	@$(COMPILE) --python-platform linux dev/releasing/publishing.in --output-file dev/releasing/publishing.txt

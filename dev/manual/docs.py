@@ -77,7 +77,7 @@ _ADDITIONS: Mapping[str, Mapping[str, object]] = {
     "the target `pangolin`": _OPERATOR,
 }
 # A permission, with the first account that needs it.
-_Need = tuple[str, Permission]
+type _Need = tuple[str, Permission]
 
 
 def pages() -> dict[str, str]:

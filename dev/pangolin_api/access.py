@@ -29,7 +29,7 @@ class Access:
         """List the rules by priority."""
         if self._version >= V1_22:
             schema.check_keys(request.query, bodies.OFFSETS)
-        owner = {"resourceId": self._owner(name).get("resourceId")}
+        owner: Row = {"resourceId": self._owner(name).get("resourceId")}
         rules = [row | owner for row in self._store.written(int(name)).rules.values()]
         rules.sort(key=lambda row: row["priority"])
         return offset_page("rules", rules, request, "Resource rules")

@@ -21,7 +21,7 @@ from dev.pangolin_api.tampering import without_fields
 from dev.pangolin_api.targets import Targets
 
 # A handler gets the id in the path and the request; for rules, the path holds the second id.
-Handler = Callable[[str, Request], Answer]
+type Handler = Callable[[str, Request], Answer]
 
 
 @dataclass(frozen=True)

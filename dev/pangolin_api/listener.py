@@ -13,7 +13,7 @@ from dev.pangolin_api.messages import Answer, Request
 
 IDLE = 5  # seconds until an unused connection is closed
 
-Handle = Callable[[Request], Answer | None]
+type Handle = Callable[[Request], Answer | None]
 """Answers a request; None closes the connection without an answer."""
 
 

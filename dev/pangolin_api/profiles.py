@@ -4,7 +4,7 @@
 about shared policies, which need a licence, follow Pangolin's source alone.
 """
 
-Version = tuple[int, int]
+type Version = tuple[int, int]
 
 V1_16: Version = (1, 16)  # too old for pic: it has no openapi.json
 V1_17: Version = (1, 17)  # sites and resources have pages, roles and users not yet

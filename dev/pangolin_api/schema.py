@@ -42,7 +42,7 @@ class Field:
         return not too_small and not too_big and is_choice and bool(self.accepts(value))
 
 
-Fields = Mapping[str, Field]
+type Fields = Mapping[str, Field]
 
 
 def invalid(what: str = "Invalid input", at: str = "") -> Refusal:

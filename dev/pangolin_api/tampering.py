@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from dev.pangolin_api.messages import Answer, Request, Row, plain
 
-Alter = Callable[[Request, Answer], Answer]
+type Alter = Callable[[Request, Answer], Answer]
 
 
 def each_row(field: str, change: Callable[[Row], object], request: str = "") -> Alter:

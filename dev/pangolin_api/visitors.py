@@ -15,10 +15,10 @@ from urllib.parse import unquote, unquote_to_bytes
 
 from dev.pangolin_api.policies import LOCKS, Policy
 
-Access = Literal["open", "login", "blocked"]
-Reach = Literal["open", "login", "denied", "blocked", "nothing"]
+type Access = Literal["open", "login", "blocked"]
+type Reach = Literal["open", "login", "denied", "blocked", "nothing"]
 # How a visitor is asked to log in: by the login page, by the browser's own dialogue, or not at all.
-Prompt = Literal["page", "basic", "none"]
+type Prompt = Literal["page", "basic", "none"]
 # What a browser gets. A block and a rule that drops look alike, and neither is a 403.
 # A login is a 401 too, unless its `Prompt` is the page.
 STATUS: dict[Reach, int] = {"open": 200, "login": 302, "denied": 401, "blocked": 401}

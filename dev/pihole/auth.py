@@ -10,7 +10,7 @@ from dev.pihole.messages import Answer, Refusal, Request, error
 from dev.pihole.pace import Pace
 from dev.pihole.sessions import VALIDITY, Limiter, Session, Sessions
 
-Logins = Literal["accepted", "wrong-password", "rate-limited", "no-seats"]
+type Logins = Literal["accepted", "wrong-password", "rate-limited", "no-seats"]
 
 UNAUTHORIZED = error(401, "unauthorized", "Unauthorized")
 RATE_LIMITED = error(429, "rate_limiting", "Rate-limiting login attempts")

@@ -9,7 +9,7 @@ from typing import Any
 
 from dev.pihole import hosts
 
-Listener = Callable[[Sequence[str]], None]
+type Listener = Callable[[Sequence[str]], None]
 
 
 @dataclass

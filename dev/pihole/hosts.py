@@ -74,7 +74,7 @@ def _is_address(text: str) -> bool:
 def _parses(family: socket.AddressFamily, text: str) -> bool:
     try:
         socket.inet_pton(family, text)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
     return True
 

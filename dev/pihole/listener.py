@@ -15,7 +15,7 @@ from dev.pihole.messages import Answer, Died, Request
 IDLE = 5  # seconds until an unused connection is closed
 HEAD_LIMIT = 16_384  # bytes of a request without its body
 
-Handle = Callable[[Request], Answer | None]
+type Handle = Callable[[Request], Answer | None]
 """Answers a request; None closes the connection without an answer."""
 
 

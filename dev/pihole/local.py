@@ -13,7 +13,7 @@ from dev.pihole.config import Config
 from dev.pihole.messages import Answer, Json, Refusal, Request
 from dev.pihole.pace import Pace
 
-OnDuplicate = Literal["replace", "add", "refuse"]
+type OnDuplicate = Literal["replace", "add", "refuse"]
 
 
 class DnsLocal:

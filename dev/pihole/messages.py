@@ -9,7 +9,7 @@ from urllib.parse import parse_qs, unquote_plus, urlsplit
 
 BODY_LIMIT = 65_534  # bytes; Pi-hole takes a longer body for an empty one
 
-Json = Mapping[str, Any]
+type Json = Mapping[str, Any]
 
 
 @dataclass(frozen=True)

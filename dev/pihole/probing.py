@@ -24,7 +24,7 @@ class ProbeCounts:
     missing: int = 0
     unexpected: int = 0
 
-    def with_answer(self, answer: Sequence[str], expected: Collection[str]) -> "ProbeCounts":
+    def with_answer(self, answer: Sequence[str], expected: Collection[str]) -> ProbeCounts:
         """Return the counts with one more answer."""
         unexpected = not set(answer) <= set(expected)
         return ProbeCounts(

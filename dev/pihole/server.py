@@ -26,7 +26,7 @@ from dev.pihole.pace import QUICK, Pace
 from dev.pihole.sessions import Sessions
 from dev.pihole.v6 import V6
 
-Overlap = Literal["die", "lose", "hang", "serialise"]
+type Overlap = Literal["die", "lose", "hang", "serialise"]
 
 
 @dataclass(frozen=True)

@@ -10,7 +10,7 @@ VALIDITY = 1800  # seconds
 ATTEMPTS = 3  # password checks in one second of the wall clock
 SID_BYTES = 16
 
-Time = Callable[[], float]
+type Time = Callable[[], float]
 
 
 @dataclass

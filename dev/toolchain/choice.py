@@ -3,7 +3,7 @@
 import sys
 from collections.abc import Callable, Iterable
 from pathlib import Path
-from typing import TypeVar, assert_never
+from typing import assert_never
 
 from dev.toolchain import conda, envtest, golang, kubernetes, ways
 from dev.toolchain.context import Context
@@ -13,8 +13,7 @@ from dev.toolchain.parts import CONTROLPLANE
 from dev.toolchain.ways import Way
 
 _FORCE = "PIC_TOOLCHAIN"
-_Tool = TypeVar("_Tool")
-_Sources = tuple[tuple[str, Callable[[Context], _Tool | None]], ...]
+type _Sources[Tool] = tuple[tuple[str, Callable[[Context], Tool | None]], ...]
 _AT_HAND: _Sources[ControlPlaneBinaries] = (
     ("path", kubernetes.on_path),
     ("conda-forge", kubernetes.installed),
@@ -122,9 +121,9 @@ def _first_engine(context: Context) -> Engine:
     return _report(context, *_first(context, "pulumi", attempts))
 
 
-def _first(
-    context: Context, what: str, attempts: Iterable[tuple[str, Callable[[Context], _Tool | None]]]
-) -> tuple[_Tool, str]:
+def _first[Tool](
+    context: Context, what: str, attempts: Iterable[tuple[str, Callable[[Context], Tool | None]]]
+) -> tuple[Tool, str]:
     """Return the result and the name of the first attempt that has one.
 
     Callers list finished downloads and builds before new ones. A machine that has built once

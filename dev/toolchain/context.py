@@ -41,7 +41,7 @@ class Context:
     optimised: bool = False  # benchmarks need programs that are compiled as released ones are
 
     @property
-    def silent(self) -> "Context":
+    def silent(self) -> Context:
         """The same context without messages."""
         return replace(self, echo=lambda _: None)
 
@@ -74,7 +74,7 @@ class Context:
                 text=True,
                 timeout=60,
             )
-        except (OSError, subprocess.SubprocessError):
+        except OSError, subprocess.SubprocessError:
             return ()
         return versions.parse_version(printed)
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from dev.toolchain import versions
 
-Echo = Callable[[str], None]
+type Echo = Callable[[str], None]
 
 
 @dataclass(frozen=True)

@@ -2,9 +2,9 @@
 
 import re
 
-PULUMI = "3.274.1"
+PULUMI = "3.281.0"
 PULUMI_MINIMUM = (3, 227)  # the first whose CLI has all that the tests use
-KUBERNETES = "1.36.3"  # from Go modules
+KUBERNETES = "1.37.3"  # from Go modules
 PACKAGED_KUBERNETES = "1.34"  # from conda-forge
 KUBERNETES_PLUGIN = "4.25.0"  # the SDK requests exactly this version
 

@@ -47,7 +47,7 @@ def is_absent(url: str, stack: str) -> bool:
             return False
         # The older layout has no folder for each project.
         names = [*store.list_files("stacks"), *store.list_files(f"stacks/{PROJECT}")]
-    except (EngineError, OSError):
+    except EngineError, OSError:
         return False
     return not any(name.casefold().startswith(f"{stack.casefold()}.") for name in names)
 
@@ -56,7 +56,7 @@ def parse_export(content: bytes) -> Raw | None:
     """Return a state file in the form of `pulumi stack export`; None to ask the CLI."""
     try:
         return {"deployment": json.loads(content)["checkpoint"]["latest"]}
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         return None
 
 
@@ -65,5 +65,5 @@ def parse_outputs(content: bytes) -> Raw | None:
     try:
         first = as_map(json.loads(content)["checkpoint"]["latest"]["resources"][0], "resource")
         return flatten_outputs(first) if first.get("type") == STACK_TYPE else None
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         return None

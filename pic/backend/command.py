@@ -15,7 +15,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
-from typing import IO, TYPE_CHECKING, TypeAlias
+from typing import IO, TYPE_CHECKING
 
 from pic.backend import installation, passphrase, stop_requests
 from pic.core import file_variables, process_group, wording
@@ -24,7 +24,7 @@ from pic.core.errors import EngineError
 if TYPE_CHECKING:
     from semver import VersionInfo
 
-OnOutput: TypeAlias = Callable[[str], object]
+type OnOutput = Callable[[str], object]
 
 # How late a signal may be passed on, at worst.
 SIGNAL_DELAY_SECONDS = 0.05
@@ -79,7 +79,7 @@ class Command:
         self.code = 0
 
     @cached_property
-    def version(self) -> "VersionInfo | None":
+    def version(self) -> VersionInfo | None:
         """The version of the CLI."""
         from semver import VersionInfo  # noqa: PLC0415 - only some runs need it
 
@@ -139,7 +139,7 @@ class Command:
 
 
 def _read_output(
-    process: "subprocess.Popen[str]",
+    process: subprocess.Popen[str],
     requests: stop_requests.StopRequests,
     on_output: OnOutput | None,
     on_error: OnOutput | None,

@@ -13,7 +13,7 @@ from pic.core import file_variables, wording
 from pic.core.errors import EngineError
 from pic.core.version import spell_for_pulumi
 
-Version = tuple[int, int, int]
+type Version = tuple[int, int, int]
 
 PLUGIN = "resource-kubernetes"
 PLUGIN_SDK = "pulumi-kubernetes"

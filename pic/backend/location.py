@@ -57,7 +57,7 @@ def _read_login(environment: Mapping[str, str]) -> Mapping[str, object]:
     )
     try:
         login = json.loads(text_files.read(Path(folder, "credentials.json")))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return {}
     return login if isinstance(login, dict) else {}
 
@@ -82,5 +82,5 @@ def _run_whoami(root: Path, variables: frozenset[tuple[str, str]], _login: str) 
             timeout=_WHOAMI_SECONDS,
         )
         return str(json.loads(result.stdout)["url"] or "")
-    except (OSError, subprocess.SubprocessError, ValueError, KeyError, TypeError):
+    except OSError, subprocess.SubprocessError, ValueError, KeyError, TypeError:
         return ""

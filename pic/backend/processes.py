@@ -146,7 +146,7 @@ def _read_stat_fields(pid: int, proc: Path) -> list[str]:
     """Return the fields of a process's `stat` file, from its state on; nothing if it has ended."""
     try:
         stat = (proc / str(pid) / "stat").read_text(errors="replace")
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return []
     # The name of the program, in parentheses, may contain spaces and parentheses itself.
     return stat.rpartition(")")[2].split()

@@ -166,7 +166,7 @@ def _read_record(path: Path) -> RunRecord | None:
         process = Process(machine, int(as_str(fields["pid"])), int(as_str(fields["start"])))
         since = float(as_str(fields["since"]))
         until = float(as_str(fields["until"]))
-    except (OSError, ValueError, KeyError):
+    except OSError, ValueError, KeyError:
         return None
     return RunRecord(process, as_str(fields.get("host")), since, until)
 

@@ -93,10 +93,10 @@ class StackState:
             `inputs` too, and nowhere else.
     """
 
-    resources: Mapping[str, StateResource] = field(default_factory=dict)
+    resources: Mapping[str, StateResource] = frozendict()
     outputs: Raw = field(default_factory=dict)
-    records: Mapping[str, StateRecord] = field(default_factory=dict)
-    buckets: Mapping[str, str] = field(default_factory=dict)
+    records: Mapping[str, StateRecord] = frozendict()
+    buckets: Mapping[str, str] = frozendict()
     contexts: frozenset[str] = frozenset()
     inputs: Mapping[str, object] = field(default_factory=dict, compare=False)
     engine: str = field(default="", compare=False)

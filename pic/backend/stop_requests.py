@@ -59,7 +59,7 @@ class StopRequests:
 
         return read_event
 
-    def pass_on(self, process: "subprocess.Popen[str]", now: float) -> None:
+    def pass_on(self, process: subprocess.Popen[str], now: float) -> None:
         """Send the CLI the next signal that is due, or kill it if patience has run out."""
         if self.count > PATIENCE_SIGNALS:
             process.terminate()

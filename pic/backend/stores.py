@@ -22,8 +22,8 @@ from pic.core.errors import EngineError
 FILE = "file://"
 # In a folder, each file has a second one with this ending.
 ATTRIBUTES = ".attrs"
-Load = Callable[[str], Any]
-Query = Mapping[str, str]
+type Load = Callable[[str], Any]
+type Query = Mapping[str, str]
 # A store that does not answer must not delay the end of a run for long.
 TIMEOUT_SECONDS = 10
 # The parts of a query that say where the files are. Others say how the CLI reaches them.

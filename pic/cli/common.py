@@ -8,7 +8,7 @@ import sys
 import textwrap
 from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from pic.cli import renderers
 from pic.cli.verbs import SUMMARIES
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from pic.cli.component import Chosen
 
 # A string, because argparse's class takes no type argument at run time.
-Verbs: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"  # noqa: SLF001 - argparse has no public name for it
+type Verbs = argparse._SubParsersAction[argparse.ArgumentParser]  # noqa: SLF001 - argparse has no public name for it
 
 HELP_WIDTH = 78
 # The verbs that work for a `pic.Exposure`.
@@ -205,7 +205,7 @@ def _find_only_stack(options: argparse.Namespace) -> str:
 
 def _choose_component(
     options: argparse.Namespace, environment: Mapping[str, str], *, offline: bool
-) -> "Chosen | None":
+) -> Chosen | None:
     """Return the component that a verb is about; None if it is about a stack file, or no stack."""
     from pic.cli import foreign  # noqa: PLC0415 - keeps the watcher small
 

@@ -34,7 +34,7 @@ def silence_memory_errors() -> Iterator[None]:
     """Keep Python from printing a traceback for each generator that it has no memory to close."""
     before = sys.unraisablehook
 
-    def report_unraisable(unraisable: "sys.UnraisableHookArgs") -> None:
+    def report_unraisable(unraisable: sys.UnraisableHookArgs) -> None:
         if unraisable.exc_type is not MemoryError:
             before(unraisable)
 

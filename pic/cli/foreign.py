@@ -43,7 +43,7 @@ class Project:
 def _has_pic_settings(file: Path) -> bool:
     try:
         config = _read_mapping(file).get("config")
-    except (OSError, YamlError):
+    except OSError, YamlError:
         return True  # the reader of stack files says what is wrong
     return isinstance(config, dict) and any(str(key).startswith(PREFIX) for key in config)
 
@@ -64,7 +64,7 @@ def read_project(root: Path) -> Project | None:
             ),
             {},
         )
-    except (OSError, YamlError):
+    except OSError, YamlError:
         return None
     name, runtime, folder = map(content.get, ("name", "runtime", "stackConfigDir"))
     if not isinstance(name, str) or name in ("", PROJECT):

@@ -38,7 +38,7 @@ def is_shared() -> bool:
         return True
     try:
         return os.path.sameopenfile(sys.stdout.fileno(), sys.stderr.fileno())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
 
 

@@ -64,7 +64,7 @@ class ClusterAccess:
             return _require_valid_token(self.read(latest))
         return self.read_initial_credentials()
 
-    def check_unchanged(self, now: "ClusterAccess") -> None:
+    def check_unchanged(self, now: ClusterAccess) -> None:
         """Check that the kubeconfig still leads to this cluster.
 
         Raises:

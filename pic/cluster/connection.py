@@ -14,7 +14,7 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 from email.utils import parsedate_to_datetime
 from pathlib import Path
-from typing import Protocol, TypeAlias, TypeVar
+from typing import Protocol
 
 from pic.cluster import endpoint
 from pic.cluster.access import SERVICE_ACCOUNT, ClusterAccess, resolve_access
@@ -23,12 +23,11 @@ from pic.cluster.endpoint import ServerAccess
 from pic.cluster.pinned import make_no_access_error
 from pic.core import http, wording
 from pic.core.errors import ClusterError
+from pic.core.http import Timeouts
 from pic.core.json_values import Raw, as_str
 from pic.model.register import format_time
 from pic.settings.parse import Settings
 
-T = TypeVar("T", http.Response, http.OpenResponse)
-Timeouts: TypeAlias = http.Timeouts
 TIMEOUTS = Timeouts()
 # Bytes of a response. A page has 500 objects, etcd takes 1.5 MiB for each, and JSON may write a
 # byte as six.
@@ -183,7 +182,7 @@ class ApiTransport:
         self.clock.set(response.headers.get("Date"))
         return _parse_response(response, url)
 
-    def _send_authenticated(
+    def _send_authenticated[T: (http.Response, http.OpenResponse)](
         self,
         send: Callable[[http.Pool, http.Policy, http.Request], T],
         policy: http.Policy,
@@ -208,7 +207,7 @@ class ApiTransport:
                 return send_with_credentials(self.credentials.access)
             return response
 
-    def open_stream(self, path: str, silence: float) -> "Stream":
+    def open_stream(self, path: str, silence: float) -> Stream:
         """Request a response that arrives line by line, such as a watch.
 
         Args:
@@ -265,7 +264,7 @@ class Stream:
         # `close` would not wake up that thread.
         try:
             self._response.shutdown()
-        except (ValueError, RuntimeError, OSError):
+        except ValueError, RuntimeError, OSError:
             # The stream has ended already, or the connection is closed.
             return
 

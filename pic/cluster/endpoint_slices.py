@@ -12,7 +12,7 @@ from pic.settings.kinds import ENDPOINT_SLICES
 from pic.settings.parse import Settings
 from pic.snapshot.loose import get_map, get_maps, get_str
 
-Key = tuple[str, str]
+type Key = tuple[str, str]
 _SERVICE_LABEL = "kubernetes.io/service-name"
 
 

@@ -123,7 +123,7 @@ def run(
         return _with_exec_credential(
             plugin, access, _decode_output(text_files.decode(result.stdout))
         )
-    except (ValueError, yaml_text.YamlError):
+    except ValueError, yaml_text.YamlError:
         raise _make_plugin_error(plugin, f"printed no {_KIND}") from None
 
 

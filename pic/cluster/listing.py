@@ -9,7 +9,6 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import product
-from typing import TypeVar
 from urllib.parse import urlencode
 
 from pic.cluster.access import ClusterAccess, resolve_access
@@ -17,7 +16,6 @@ from pic.cluster.connection import (
     TIMEOUTS,
     ApiTransport,
     StatusError,
-    Timeouts,
     Transport,
     connect,
     connect_to_cluster,
@@ -25,6 +23,7 @@ from pic.cluster.connection import (
 from pic.cluster.discovery import Discovery
 from pic.core import wording
 from pic.core.errors import ClusterError
+from pic.core.http import Timeouts
 from pic.core.json_values import MalformedError, Raw, as_map, as_str
 from pic.model import names
 from pic.model.operators import Schema, advise_integration_api
@@ -60,8 +59,6 @@ __all__ = [
     "resolve_access",
 ]
 
-T = TypeVar("T")
-Item = TypeVar("Item")
 # Objects in a page, as kubectl requests them.
 PAGE_SIZE = 500
 # How often to try a listing. A continue token expires when etcd compacts the version of the
@@ -105,7 +102,7 @@ class Listing:
         return f"{self.kind.path}/{scope}{self.kind.plural}"
 
     @property
-    def versions(self) -> list["Listing"]:
+    def versions(self) -> list[Listing]:
         """The collection in each API version that a cluster may serve, the newest first."""
         kinds = (replace(self.kind, version=version) for version in self.kind.earlier_versions)
         return [self, *(replace(self, kind=kind) for kind in kinds)]
@@ -233,7 +230,7 @@ def _get_namespace_and_stack_id(body: Raw) -> tuple[str, str]:
     return as_str(metadata.get("namespace")), as_str(labels.get(names.STACK_ID_LABEL))
 
 
-def _read_in_parallel(read: Callable[[Item], T], items: Iterable[Item]) -> list[T]:
+def _read_in_parallel[Item, T](read: Callable[[Item], T], items: Iterable[Item]) -> list[T]:
     """Read several things at the same time, and return them in their order."""
     with ThreadPoolExecutor(READERS) as pool:
         return list(pool.map(read, items))
@@ -323,7 +320,7 @@ def read_optional_objects(transport: Transport, settings: Settings) -> dict[str,
     return map_optional_objects(transport, settings, lambda _, body: body)
 
 
-def map_optional_objects(
+def map_optional_objects[T](
     transport: Transport, settings: Settings, keep: Callable[[str, Raw], T]
 ) -> dict[str, list[T]]:
     """Return the result of `keep` for each object that a run reads only if RBAC allows, by kind.
@@ -339,7 +336,7 @@ def map_optional_objects(
         # Skip namespaces that the required listings cover.
         known = kind.list_needed_namespaces(settings)
 
-        def convert_page(page: "ListPage") -> list[T]:
+        def convert_page(page: ListPage) -> list[T]:
             new = (
                 body for body in page.items if get_str(body, "metadata", "namespace") not in known
             )
@@ -475,11 +472,11 @@ def list_objects(transport: Transport, listing: Listing) -> list[Raw]:
     return [item for page in _read_pages(transport, listing) for item in page.items]
 
 
-def _read_pages(transport: Transport, listing: Listing) -> list["ListPage"]:
+def _read_pages(transport: Transport, listing: Listing) -> list[ListPage]:
     return map_pages(transport, listing, lambda page: page)
 
 
-def map_pages(transport: Transport, listing: Listing, keep: Callable[["ListPage"], T]) -> list[T]:
+def map_pages[T](transport: Transport, listing: Listing, keep: Callable[[ListPage], T]) -> list[T]:
     """Return the result of `keep` for each page, so that only one page need be in memory.
 
     Raises:
@@ -505,7 +502,7 @@ def map_pages(transport: Transport, listing: Listing, keep: Callable[["ListPage"
     )
 
 
-def read_served_version(listing: Listing, read: Callable[[Listing], T]) -> T | None:
+def read_served_version[T](listing: Listing, read: Callable[[Listing], T]) -> T | None:
     """Read a collection in a version that the cluster serves; None for an optional kind without.
 
     Raises:

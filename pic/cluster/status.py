@@ -99,7 +99,7 @@ class StatusRow(HostOrPort):
             caveats.append("partly unreadable")
         return ", ".join(caveats)
 
-    def with_problems(self, *more: HostProblem) -> "StatusRow":
+    def with_problems(self, *more: HostProblem) -> StatusRow:
         """Return the same row with further problems."""
         if not more:
             return self

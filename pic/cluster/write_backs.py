@@ -124,7 +124,7 @@ class _StayingHosts:
         plan: Plan,
         removed: Collection[LiveResource],
         unsure: Collection[str],
-    ) -> "_StayingHosts":
+    ) -> _StayingHosts:
         settled = {resource.host for resource in plan.resources if not resource.kept}
         settled = settled.union(live.host for live in removed).difference(unsure)
         lives = [

@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from datetime import timedelta
 from os import PathLike
-from typing import Literal, Never, NotRequired, TypeAlias, TypedDict
+from typing import Literal, Never, NotRequired, TypedDict
 
 import pulumi
 from pulumi import Input
@@ -13,8 +13,9 @@ from pic.component import arguments, deployment
 from pic.core import component_wording, wording
 from pic.engine.declare import interrupts
 
-_Names: TypeAlias = Input[Sequence[Input[str]]]
-Access: TypeAlias = Literal[
+type _Names = Input[Sequence[Input[str]]]
+# Programs list its values with `get_args`, which finds none in a `type` statement.
+Access = Literal[
     "public", "rules-only", "login", "login-or-rule", "private", "blocked", "off", "unknown"
 ]
 

@@ -5,7 +5,6 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from itertools import product
-from typing import TypeAlias
 
 import grpc
 import pulumi
@@ -30,7 +29,7 @@ _RELEASE = "kubernetes:helm.sh/v3:Release"
 _ROUTES = tuple(f"kubernetes:{GATEWAY_API}/{version}:HTTPRoute" for version in ("v1", "v1beta1"))
 _SHAPING = "name", "namespace", "labels", "annotations"
 
-LookUp: TypeAlias = Callable[[str], Awaitable[Raw]]
+type LookUp = Callable[[str], Awaitable[Raw]]
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,6 @@ import contextlib
 import secrets
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TypeAlias
 
 from pic.backend.components import ComponentRecord
 from pic.cluster import access, listing
@@ -34,7 +33,7 @@ from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings, parse
 from pic.snapshot.loose import get_map
 
-Connect: TypeAlias = Callable[[Settings, Mapping[str, str]], Transport]
+type Connect = Callable[[Settings, Mapping[str, str]], Transport]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -59,7 +58,7 @@ class ComponentRequest:
     sources: frozenset[Ref] | None = None
     objects: Sequence[Object] = ()
     awaited: Sequence[Object] = ()
-    elsewhere: Mapping[ProviderCluster, Ref] = field(default_factory=dict)
+    elsewhere: Mapping[ProviderCluster, Ref] = frozendict()
     is_preview: bool = False
     read_mode: ReadMode = ReadMode.PLAN
 

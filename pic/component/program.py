@@ -86,7 +86,7 @@ class Program:
 
 
 # By the resource of the stack, since one process may run many programs with the Automation API.
-_PROGRAMS: "WeakKeyDictionary[pulumi.Resource, Program]" = WeakKeyDictionary()
+_PROGRAMS: WeakKeyDictionary[pulumi.Resource, Program] = WeakKeyDictionary()
 # The package has no resource of the stack, and says itself which program has called it.
 CALLER: ContextVar[Program | None] = ContextVar("CALLER", default=None)
 

@@ -3,14 +3,12 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import fields, is_dataclass
 from functools import cache
-from typing import Any, TypeVar, cast, get_args, get_origin, get_type_hints
+from typing import Any, cast, get_args, get_origin, get_type_hints
 
 from pic.core.json_values import MalformedError, as_list, as_map
 
-T = TypeVar("T")
 
-
-def restore(kind: type[T], value: object) -> T:
+def restore[T](kind: type[T], value: object) -> T:
     """Return a value as its type. Unknown keys are left out, since a later release may add some.
 
     A field whose metadata sets `restored` to False keeps its default.

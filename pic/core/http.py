@@ -17,7 +17,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from typing import Any, TypeAlias
+from typing import Any
 from urllib.parse import unquote_to_bytes, urljoin, urlsplit
 
 import urllib3
@@ -26,10 +26,10 @@ from urllib3.util.ssl_ import create_urllib3_context
 
 from pic.core.json_values import Raw
 
-Pool: TypeAlias = urllib3.PoolManager
-Headers: TypeAlias = urllib3.HTTPHeaderDict  # a name may repeat
-OpenResponse: TypeAlias = urllib3.BaseHTTPResponse
-Dial: TypeAlias = Callable[[str, int, Any], socket.socket]  # takes host, port and timeout
+type Pool = urllib3.PoolManager
+Headers = urllib3.HTTPHeaderDict  # a name may repeat
+type OpenResponse = urllib3.BaseHTTPResponse
+type Dial = Callable[[str, int, Any], socket.socket]  # takes host, port and timeout
 
 CHUNK = 64 * 1024  # bytes to read at once, at most
 LONGEST_QUOTE = 200  # characters of a response in a message
@@ -181,7 +181,7 @@ def make_tls_context(
     context = create_urllib3_context(cert_reqs=ssl.CERT_REQUIRED if verify else ssl.CERT_NONE)
     context.hostname_checks_common_name = common_name
     # As in Go, a trusted certificate may be an intermediate or that of the server itself, and
-    # need not have the extensions that Python asks for since 3.13.
+    # need not have the extensions that Python asks for.
     context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     if ca_file or ca_text:

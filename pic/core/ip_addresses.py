@@ -1,8 +1,4 @@
-"""Spells and judges IP addresses alike on every Python. No I/O.
-
-Even patch releases of Python differ on IPv4-mapped addresses: `str` gives `::ffff:102:304` or
-`::ffff:1.2.3.4`, and only some look at the IPv4 part in properties such as `is_loopback`.
-"""
+"""Spells IP addresses as pic stores, sends and compares them. No I/O."""
 
 from contextlib import suppress
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address
@@ -10,16 +6,13 @@ from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_add
 
 def format_ip(value: IPv4Address | IPv6Address | IPv4Network | IPv6Network) -> str:
     """Return an address or a network in the spelling that pic stores, sends and compares."""
-    address = value.network_address if isinstance(value, IPv6Network) else value
-    if not isinstance(address, IPv6Address) or address.ipv4_mapped is None:
+    if not isinstance(value, IPv6Network) or value.network_address.ipv4_mapped is None:
         return str(value)
+    # Pangolin reads a range as hexadecimal groups, and takes `1.2.3.0` for the one group `1`.
+    address = value.network_address
+    high, low = divmod(int(address) & 0xFFFFFFFF, 0x10000)
     zone = f"%{address.scope_id}" if address.scope_id else ""
-    if isinstance(value, IPv6Network):
-        # Pangolin reads a range as hexadecimal groups, and takes `1.2.3.0` for the one group `1`.
-        high, low = divmod(int(address.ipv4_mapped), 0x10000)
-        return f"::ffff:{high:x}:{low:x}{zone}/{value.prefixlen}"
-    # Pangolin compares an address as text, and other programs print it with dots.
-    return f"::ffff:{address.ipv4_mapped}{zone}"
+    return f"::ffff:{high:x}:{low:x}{zone}/{value.prefixlen}"
 
 
 def normalise_ip(text: str) -> str:

@@ -14,13 +14,13 @@ import re
 from collections.abc import Callable, Iterator
 
 # The limit keeps the time linear for a text that is full of quotes which never close.
-_QUOTED = r""" "(?>(?:[^"\\\n]|\\.){0,320})" | '(?>(?:[^'\n]|''){0,320})' """
+_QUOTED = r""" "(?:[^"\\\n]|\\.){0,320}+" | '(?:[^'\n]|''){0,320}+' """
 # `C# team` and `Team #1` are names. `#- home` is an item that is commented out.
 _COMMENT = r"(?<!\S)\#(?![^\s-])"
 _IN_QUOTES = re.compile(_QUOTED, re.VERBOSE)
-_IN_BRACKETS = re.compile(rf"\[ ((?>(?:{_QUOTED} | [^\[\]])*)) \] (\s+\#.*)?", re.VERBOSE)
+_IN_BRACKETS = re.compile(rf"\[ ((?:{_QUOTED} | [^\[\]])*+) \] (\s+\#.*)?", re.VERBOSE)
 _TOKEN = re.compile(
-    rf"{_COMMENT}.* | -(?!\S) | ((?:{_QUOTED} | [^\s,]) (?>(?:(?!{_COMMENT})[^,\n])*))", re.VERBOSE
+    rf"{_COMMENT}.* | -(?!\S) | ((?:{_QUOTED} | [^\s,]) (?:(?!{_COMMENT})[^,\n])*+)", re.VERBOSE
 )
 # In YAML, each # after a space begins a comment, unless it is within quotes.
 _QUOTED_OR_YAML_COMMENT = re.compile(rf"(?<![^\s,\[]) ({_QUOTED}) | (?<!\S)\#.*", re.VERBOSE)

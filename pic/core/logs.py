@@ -12,7 +12,7 @@ import sys
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
 from enum import StrEnum
-from typing import TextIO, TypeAlias
+from typing import TextIO
 
 from pic.core import runner_commands
 from pic.core.text import clip_text, make_visible
@@ -29,10 +29,10 @@ _LOGGER = logging.getLogger("pic")
 # urllib3 warns about each retry. pic itself reports the result of the last one.
 _URLLIB3 = logging.getLogger("urllib3")
 
-Field: TypeAlias = str | int
-Log: TypeAlias = Callable[..., None]
+type Field = str | int
+type Log = Callable[..., None]
 """Logs one line: its level, its message, and its fields."""
-Wrap: TypeAlias = Callable[[str, int], str]
+type Wrap = Callable[[str, int], str]
 """Breaks a message for a number of columns, and leaves it as it is for 0."""
 
 
@@ -130,7 +130,7 @@ class _Handler(logging.StreamHandler[TextIO]):
                 self.stream.write(f"\r{' ' * len(self._shown)}\r" * bool(self._shown) + line)
                 self.stream.flush()
                 self._shown = line
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return False
         finally:
             self.release()

@@ -6,7 +6,7 @@ import signal
 import subprocess
 import sys
 from pathlib import Path
-from typing import AnyStr
+from typing import Any
 
 # A script, which Windows cannot import.
 SUPERVISOR = str(Path(__file__).with_name("supervisor.py"))
@@ -16,12 +16,12 @@ STOP_SIGNALS = tuple(
 )
 
 
-def interrupt(leader: "subprocess.Popen[AnyStr]") -> None:
+def interrupt(leader: subprocess.Popen[Any]) -> None:
     """Ask the processes of a group to stop, if any is left."""
     _send_signal(leader.pid, signal.SIGINT)
 
 
-def kill(leader: "subprocess.Popen[AnyStr]") -> None:
+def kill(leader: subprocess.Popen[Any]) -> None:
     """Kill the processes of a group, if any is left. On Windows, kill only its leader."""
     if sys.platform == "win32":
         leader.kill()

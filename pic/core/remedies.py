@@ -82,7 +82,7 @@ class UseSite:
     """Use a site that exists, and let pic create none."""
 
 
-Remedy = Approve | Deploy | Set | Init | Adopt | NewKey | CreateSite | RenameSite | UseSite
+type Remedy = Approve | Deploy | Set | Init | Adopt | NewKey | CreateSite | RenameSite | UseSite
 
 
 def get_offered_digest(remedy: Remedy | None) -> str:

@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any
 
-Resolver = Callable[[Collection[str], float], Mapping[str, frozenset[str]]]
+type Resolver = Callable[[Collection[str], float], Mapping[str, frozenset[str]]]
 """Takes names and seconds. A name that does not exist has no address; one unanswered is absent."""
 
 # Not every system has the second one.

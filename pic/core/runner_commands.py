@@ -12,7 +12,7 @@ from contextlib import contextmanager, redirect_stderr, redirect_stdout
 from typing import Literal, TextIO, cast
 
 # A carriage return ends a line too, and a colour takes no room.
-_INDENT = r"(?<![^\r\n])((?>(?:[^\S\r\n]|\x1b\[[\d;]*m)*))"
+_INDENT = r"(?<![^\r\n])((?:[^\S\r\n]|\x1b\[[\d;]*m)*+)"
 _LEADING_ADDRESS = re.compile(_INDENT + r"::(?=/\d|[\da-fA-F]{1,4}(?![\w-]|::))")
 _LEADING_COLONS = re.compile(_INDENT + "::")
 _BRACKET = re.compile(r"(##(?:vso)?)\[")

@@ -33,9 +33,9 @@ REPEAT_SECONDS = 0.1
 # Blocked, so that `wait_for_child` can wait for both. A handler alone would miss a SIGTERM that
 # arrives just before a blocking waitpid: Python runs handlers only between its own instructions.
 WAITED_FOR = (signal.SIGCHLD, signal.SIGTERM)
-Mask = tuple[int, ...]
+type Mask = tuple[int, ...]
 # The parent and the session of each process.
-Table = dict[int, tuple[int, int]]
+type Table = dict[int, tuple[int, int]]
 RECORD = "PIC_RUN_RECORD"
 SHIELDED = "PIC_SHIELDED"
 # How late a supervisor that is no subreaper notices an end, at worst.
@@ -43,7 +43,7 @@ POLL_SECONDS = 0.02
 PS = "/bin/ps"
 
 
-def main(arguments: list[str], calls: "SystemCalls") -> None:
+def main(arguments: list[str], calls: SystemCalls) -> None:
     """Run the program and exit with its exit code, or with 128 and the number of its signal."""
     parent = int(arguments[0])
     program = arguments[1:]
@@ -69,7 +69,7 @@ def main(arguments: list[str], calls: "SystemCalls") -> None:
     sys.exit(code if code >= 0 else 128 - code)
 
 
-def start_program(program: list[str], calls: "SystemCalls", mask: "Mask", record: str = "") -> int:
+def start_program(program: list[str], calls: SystemCalls, mask: Mask, record: str = "") -> int:
     """Start the program with a signal mask, and return its pid."""
     child = calls.fork()
     if child == 0:
@@ -93,7 +93,7 @@ def record_process(record: str) -> None:
             file.write(f'{{"pid": {os.getpid()}, "start": {fields[19]}}}\n')
 
 
-def wait_for_program(child: int, calls: "SystemCalls") -> int:
+def wait_for_program(child: int, calls: SystemCalls) -> int:
     """Wait for the program and return its wait status; reap other children on the way."""
     while True:
         pid, status = calls.wait_for_child()
@@ -101,7 +101,7 @@ def wait_for_program(child: int, calls: "SystemCalls") -> int:
             return status
 
 
-def end_children(program: int, calls: "SystemCalls") -> None:
+def end_children(program: int, calls: SystemCalls) -> None:
     """End the remaining children, then theirs, and so on: orphans become our children.
 
     The program itself gets SIGKILL at once. Callers ask it to stop with SIGINT before they end this
@@ -120,7 +120,7 @@ def end_children(program: int, calls: "SystemCalls") -> None:
     signal.setitimer(signal.ITIMER_REAL, 0)
 
 
-def kill_children(calls: "SystemCalls") -> None:
+def kill_children(calls: SystemCalls) -> None:
     """Kill the children that have not ended in time."""
     for pid in calls.list_children():
         calls.kill(pid, signal.SIGKILL)
@@ -135,7 +135,7 @@ class SystemCalls:
     parent = staticmethod(os.getppid)
     wait = staticmethod(os.waitpid)
 
-    def set_mask(self, signals: "Mask") -> "Mask":
+    def set_mask(self, signals: Mask) -> Mask:
         """Block some signals and no others, and return the previous mask."""
         return tuple(signal.pthread_sigmask(signal.SIG_SETMASK, signals))
 

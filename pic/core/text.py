@@ -113,7 +113,7 @@ MIN_PADDING = 2
 WHOLE = {"TIME": 1, "HOST": 2}
 # Cells that say nothing.
 EMPTY = frozenset({"", "-"})
-Row = Mapping[str, str]
+type Row = Mapping[str, str]
 
 
 def render_table(rows: Sequence[Row], width: int = 0) -> str:

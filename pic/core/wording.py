@@ -28,7 +28,7 @@ from pic.core.remedies import (
 )
 
 # A table is built before the renderer is chosen, so it holds a function for a text that needs one.
-Text = str | Callable[[], str]
+type Text = str | Callable[[], str]
 
 # The manifests of a pod set these, so that each of its processes gives the same advice.
 WATCHER_VARIABLE = "PIC_WATCHER"
@@ -41,7 +41,7 @@ PROGRAM_VARIABLE = "PIC_PROGRAM"
 SCHEDULE_VARIABLE = "PIC_SCHEDULE"
 KEY_PAGE = "in the dashboard of Pangolin under Organization > API Keys"
 # Marks a text to copy, in the format of a report.
-Quote = Callable[[str], str]
+type Quote = Callable[[str], str]
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -44,7 +44,7 @@ class Gitea(GitHub):
         """Return the id of the token's user."""
         try:
             return str(self._api_root.get("user")["id"])
-        except (DeniedError, MissingError):
+        except DeniedError, MissingError:
             return _ACTIONS_USER
 
     def fetch_snapshot(self, stack: str) -> bytes | None:  # noqa: ARG002 - the interface

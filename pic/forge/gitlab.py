@@ -76,7 +76,7 @@ class GitLab:
         path = f"{self._project}/jobs/{job['id']}/artifacts/{REPORT}"
         try:
             return Report(self._api.send("GET", path, limit=LONGEST_REPORT), failed_run)
-        except (MissingError, ResponseTooLargeError):
+        except MissingError, ResponseTooLargeError:
             # A job that the guard failed had a report, and its comment outlasts the artifact.
             expiry = job.get("artifacts_expire_at")
             if expiry and datetime.fromisoformat(expiry) < datetime.now(UTC):

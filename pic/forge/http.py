@@ -17,7 +17,7 @@ LARGEST = 256 * 2**20
 # How often, and for how many seconds at most, a request waits for a rate limit to end.
 RETRIES = 2
 LONGEST_WAIT = 60
-Json = dict[str, Any]
+type Json = dict[str, Any]
 
 
 class MissingError(ForgeError):

@@ -14,11 +14,11 @@ from pic.report.layout import markup
 
 _CODE = re.compile(
     r"(?<!`)`[^\s`|\\][^`|\\]*+`(?!`)"
-    r"|<code>(?>(?:[A-Za-z0-9 ]|&#(?!64;)[1-9][0-9]{0,6};|<span>&#64;</span>)+)</code>"
+    r"|<code>(?:[A-Za-z0-9 ]|&#(?!64;)[1-9][0-9]{0,6};|<span>&#64;</span>)++</code>"
 )
 _START = re.compile(r"#{3,4} |> \[!(?:WARNING|CAUTION)\]$|>$|> ")
 # A dot or colon within a word could make an address or an emoji.
-_WORDS = re.compile(r"(?>(?:[A-Za-z0-9 ,;?()'|*_—→-]|[.:](?![*_]*+[A-Za-z0-9+-]))*)")
+_WORDS = re.compile(r"(?:[A-Za-z0-9 ,;?()'|*_—→-]|[.:](?![*_]*+[A-Za-z0-9+-]))*+")
 # Up to the next empty line, what follows a tag is HTML, where backticks make no code.
 _BLOCK = re.compile(
     r"> ```sh\n> pic up --stack [\w./-]+ --acknowledge [0-9a-f,]+\n> ```$"

@@ -83,7 +83,7 @@ class HealthCheck:
     mode: str = "http"
     status: int | None = None
 
-    def is_met_by(self, live: "HealthCheck | None") -> bool:
+    def is_met_by(self, live: HealthCheck | None) -> bool:
         """Say whether a live check already has every setting of this planned one."""
         if live is None:
             return False

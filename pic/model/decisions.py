@@ -83,7 +83,7 @@ class Untouched:
 
 
 Declared = Exposed | Waiting | Blocked | Closed
-Fate = Declared | Unpublished | Absent | Untouched
+type Fate = Declared | Unpublished | Absent | Untouched
 
 
 def make_planned_fate(resource: Resource | None) -> Fate:

@@ -1,7 +1,7 @@
 """Defines the endpoints behind the Services of a cluster. Only explanations use them. No I/O."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,9 +28,9 @@ class Endpoints:
         unread: Why pic has not listed the endpoints of a namespace. The empty name stands for all.
     """
 
-    of_service: Mapping[tuple[str, str], Sequence[Endpoint]] = field(default_factory=dict)
-    selectors: Mapping[tuple[str, str], str] = field(default_factory=dict)
-    unread: Mapping[str, str] = field(default_factory=dict)
+    of_service: Mapping[tuple[str, str], Sequence[Endpoint]] = frozendict()
+    selectors: Mapping[tuple[str, str], str] = frozendict()
+    unread: Mapping[str, str] = frozendict()
 
     def get_unread_reason(self, namespace: str) -> str:
         """Return why the endpoints of a namespace are unknown; empty if pic has listed them."""

@@ -15,7 +15,7 @@ from pic.model.unused import Unused
 
 FILE = "File"
 RENDER_COMMAND = Ref("Flag", "", "--render-command")
-Bodies = Sequence[Mapping[str, object]]
+type Bodies = Sequence[Mapping[str, object]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -218,7 +218,7 @@ class FilesRead:
     assumed: int = 0
     guessed: Mapping[Ref, Bodies] = field(default_factory=dict, repr=False, compare=False)
     namesakes: frozenset[Ref] = frozenset()
-    classes: Mapping[str, int] = field(default_factory=dict)
+    classes: Mapping[str, int] = frozendict()
     kustomizations: tuple[str, ...] = ()
     routes: int = 0
     namespaces: frozenset[str] = frozenset()
@@ -227,7 +227,7 @@ class FilesRead:
     unrendered: tuple[Unrendered, ...] = ()
     entries: tuple[FileEntry, ...] = field(default=(), repr=False)
     has_base: bool = False
-    changed: Mapping[Ref, Change] = field(default_factory=dict)
+    changed: Mapping[Ref, Change] = frozendict()
     is_rendered: bool = False
     chooses_by_path: bool = False
     transformers: tuple[Ref, ...] = ()
@@ -236,7 +236,7 @@ class FilesRead:
     has_failed: bool = False
     unfilled: tuple[str, ...] = ()
     unused: tuple[Unused, ...] = ()
-    secrets: Mapping[tuple[str, str], bool | None] = field(default_factory=dict)
+    secrets: Mapping[tuple[str, str], bool | None] = frozendict()
     unquoted: tuple[tuple[Ref, str], ...] = ()
     compared: bool = False
     absent: frozenset[Ref] = frozenset()

@@ -18,7 +18,7 @@ from pic.model.ports import HostOrPort
 from pic.model.proxies import Filter, ProxyRule
 
 # Identifies an object, usually by its namespace and its name.
-Key = tuple[str, str]
+type Key = tuple[str, str]
 
 # Kubernetes first deletes every object that names an object with this finalizer as its owner.
 FOREGROUND = "foregroundDeletion"
@@ -53,7 +53,7 @@ class Owner:
     kind: str = names.INGRESS
 
     @classmethod
-    def from_labels(cls, namespace: str, labels: Mapping[str, str]) -> tuple["Owner", ...]:
+    def from_labels(cls, namespace: str, labels: Mapping[str, str]) -> tuple[Owner, ...]:
         """Return the owner that the labels of an object name, if they name one."""
         name = labels.get(names.NAME_LABEL)
         uid = labels.get(names.UID_LABEL, "")
@@ -110,7 +110,7 @@ class ResourceBackend:
     description: str
 
 
-IngressBackend = ServiceBackend | ResourceBackend
+type IngressBackend = ServiceBackend | ResourceBackend
 
 
 class PathType(StrEnum):
@@ -227,8 +227,8 @@ class Ingress:
     _: KW_ONLY
     created: str = ""
     class_name: str = ""
-    labels: Mapping[str, str] = field(default_factory=dict)
-    annotations: Mapping[str, str | None] = field(default_factory=dict)
+    labels: Mapping[str, str] = frozendict()
+    annotations: Mapping[str, str | None] = frozendict()
     rules: tuple[Rule, ...] | PortRules = ()
     default_backend: IngressBackend | None = None
     addresses: tuple[str, ...] = ()
@@ -236,7 +236,7 @@ class Ingress:
     mistakes: AnnotationMistakes = AnnotationMistakes()
     origin: str = field(default="", compare=False)
     kind: str = names.INGRESS
-    route: "HttpRoute | None" = None
+    route: HttpRoute | None = None
     gateway: Owner | None = None
     misplaced: tuple[Misplaced, ...] = ()
     filters: tuple[Filter, ...] = ()
@@ -371,7 +371,7 @@ class Service:
     gateway: str = ""
     addresses: tuple[str, ...] = ()
     foreign: tuple[tuple[str, str], ...] = ()
-    labels: Mapping[str, str] = field(default_factory=dict)
+    labels: Mapping[str, str] = frozendict()
 
 
 @dataclass(frozen=True, slots=True)
@@ -386,7 +386,7 @@ class Namespace:
     name: str
     exists: bool = True
     going: Deletion | None = None
-    labels: Mapping[str, str] = field(default_factory=dict)
+    labels: Mapping[str, str] = frozendict()
 
 
 class ParentRef(NamedTuple):

@@ -59,4 +59,4 @@ class UnknownMark:
     numbers: tuple[float, ...]
 
 
-EntryMark = FlagMark | LimitMark | UnknownMark
+type EntryMark = FlagMark | LimitMark | UnknownMark

@@ -339,7 +339,7 @@ def find_registrable_domain(host: str) -> str:
 
 
 @lru_cache(maxsize=1)
-def _load_public_suffixes() -> "PublicSuffixList":
+def _load_public_suffixes() -> PublicSuffixList:
     """Return the Public Suffix List, which says that `co.uk` is a suffix, for example."""
     # The list is parsed only if a host needs it: one below a verified domain does not.
     from publicsuffixlist import PublicSuffixList  # noqa: PLC0415

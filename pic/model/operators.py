@@ -1,7 +1,7 @@
 """Knows the Pangolin operators: how they are recognised, their limits, kinds and CRD. No I/O."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from pic.core import wording
 
@@ -133,7 +133,7 @@ class Organization:
     namespace: str
     name: str
     verified: tuple[str, ...] = ()
-    domain_ids: Mapping[str, str] = field(default_factory=dict)
+    domain_ids: Mapping[str, str] = frozendict()
     exact: tuple[str, ...] = ()
 
 

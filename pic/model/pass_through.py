@@ -194,7 +194,7 @@ class OptionValues(Mapping[Option, Value]):
         """The identity provider that visitors go straight to; empty for none."""
         return as_str(self._values.get(SSO_PROVIDER))
 
-    def with_values(self, values: Mapping[Option, Value | None]) -> "OptionValues":
+    def with_values(self, values: Mapping[Option, Value | None]) -> OptionValues:
         """Return a copy with some options set, or removed by None."""
         return OptionValues({**self._values, **values})
 
@@ -202,7 +202,7 @@ class OptionValues(Mapping[Option, Value]):
         """Return the values by the names of Pangolin's fields."""
         return {option.field: value for option, value in self._values.items()}
 
-    def parse_live_values(self, fields: Mapping[str, object]) -> "OptionValues":
+    def parse_live_values(self, fields: Mapping[str, object]) -> OptionValues:
         """Return the live values of the options that are set here, from a resource's JSON."""
         return OptionValues(
             {option: option.type.from_json(fields.get(option.field)) for option in self._values}

@@ -26,7 +26,7 @@ class Port(NamedTuple):
         return f"{self.protocol}:{self.number}"
 
     @classmethod
-    def parse(cls, name: str) -> "Port | None":
+    def parse(cls, name: str) -> Port | None:
         """Return the port with a name; None for a host."""
         protocol, _, number = name.partition(":")
         is_port = protocol in (TCP, UDP) and number.isascii() and number.isdecimal()

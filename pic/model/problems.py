@@ -92,7 +92,7 @@ class HostProblem:
         """The readiness as `pic explain` shows it."""
         return _STATES[self.readiness]
 
-    def with_remedy(self, remedy: Remedy) -> "HostProblem":
+    def with_remedy(self, remedy: Remedy) -> HostProblem:
         """Return a copy that advises a remedy, both as text and as a value for code."""
         return replace(self, advice=wording.format_sentence(remedy), remedy=remedy)
 

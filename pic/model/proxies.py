@@ -102,7 +102,7 @@ class Filter:
     spec_hash: str = ""
 
     @classmethod
-    def make_unread(cls, name: str) -> "Filter":
+    def make_unread(cls, name: str) -> Filter:
         """Return a filter that a route names, and that pic has not seen."""
         return cls(FilterKind.UNKNOWN, name, "pic cannot find or cannot read", is_unread=True)
 

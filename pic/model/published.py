@@ -93,7 +93,7 @@ class Members:
 
     roles: tuple[Role, ...] = ()
     users: tuple[User, ...] = ()
-    unread: Mapping[str, str] = field(default_factory=dict)
+    unread: Mapping[str, str] = frozendict()
 
     @cached_property
     def user_names(self) -> Mapping[str, str]:
@@ -269,10 +269,10 @@ class Detail:
     hides_users: bool = False
     role_ids: frozenset[int] = frozenset()
     user_ids: frozenset[str] = frozenset()
-    forwarding: Mapping[str, str] = field(default_factory=dict)
+    forwarding: Mapping[str, str] = frozendict()
     disabled_rules: tuple[AccessRule, ...] = ()
     headers: HeaderNames = NO_HEADERS
-    vital_checks: Mapping[tuple[str, int, str | None], Sequence[str]] = field(default_factory=dict)
+    vital_checks: Mapping[tuple[str, int, str | None], Sequence[str]] = frozendict()
 
 
 class DetailLevel(IntEnum):
@@ -383,7 +383,7 @@ class Published:
     sites: tuple[Site, ...] = ()
     domains: tuple[BaseDomain, ...] = ()
     resources: tuple[PublicResource, ...] = ()
-    readings: Mapping[ResourceId, HostReading] = field(default_factory=dict)
+    readings: Mapping[ResourceId, HostReading] = frozendict()
     members: Members | None = None
     resource_segment: str = ""
     deep_read: str = ""

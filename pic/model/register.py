@@ -33,7 +33,7 @@ BUCKETS = "0123456789abcdef"
 ORGANISATION = "org"
 # The annotations about access, by the hash of their source and then by name
 # (`guard.access_annotations`).
-AccessAnnotations = Mapping[str, Mapping[str, str]]
+type AccessAnnotations = Mapping[str, Mapping[str, str]]
 _LATEST = datetime(9000, 1, 1, tzinfo=UTC)
 
 
@@ -313,7 +313,7 @@ class HostEntry(HostOrPort):
             return dict.fromkeys(names, "")
         return dict(zip(names, ids, strict=True))
 
-    def with_members(self, part: Part, id_by_name: Mapping[str, str]) -> "HostEntry":
+    def with_members(self, part: Part, id_by_name: Mapping[str, str]) -> HostEntry:
         """Return a copy with other roles or other users."""
         names = tuple(id_by_name)
         ids = tuple(id_by_name.values()) if any(id_by_name.values()) else ()
@@ -322,7 +322,7 @@ class HostEntry(HostOrPort):
         role_ids = tuple(int(role_id or 0) for role_id in ids)
         return replace(self, access=replace(self.access, roles=names), role_ids=role_ids)
 
-    def with_access(self, access: Access) -> "HostEntry":
+    def with_access(self, access: Access) -> HostEntry:
         """Return a copy with another access. The roles and users that stay keep their ids."""
         entry = replace(self, access=access, role_ids=(), user_ids=())
         for part in MEMBERS:
@@ -467,7 +467,7 @@ class RecordEntry:
         return self.record.rpartition("/")[0]
 
 
-AnyEntry = HostEntry | RecordEntry
+type AnyEntry = HostEntry | RecordEntry
 
 
 @dataclass(frozen=True, slots=True)
@@ -517,9 +517,9 @@ class Register:
     """
 
     status: RegisterStatus = RegisterStatus.UNSET
-    hosts: Mapping[str, HostEntry] = field(default_factory=dict)
-    records: Mapping[str, RecordEntry] = field(default_factory=dict)
-    buckets: Mapping[str, Bucket] = field(default_factory=dict)
+    hosts: Mapping[str, HostEntry] = frozendict()
+    records: Mapping[str, RecordEntry] = frozendict()
+    buckets: Mapping[str, Bucket] = frozendict()
     unreadable: tuple[str, ...] = ()
     known: Known | None = None
 
@@ -557,7 +557,7 @@ class StateMemory:
 
     hosts: tuple[HostEntry, ...] = ()
     records: tuple[RecordEntry, ...] = ()
-    serials: Mapping[str, int] = field(default_factory=dict)
+    serials: Mapping[str, int] = frozendict()
     carried: Register = field(default_factory=Register)
     moving: frozenset[str] = frozenset()
     of_old_cluster: frozenset[str] = frozenset()

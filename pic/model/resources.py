@@ -84,7 +84,7 @@ class LiveResource(HostOrPort):
     uid: str
     _: KW_ONLY
     host: str
-    labels: Mapping[str, str] = field(default_factory=dict)
+    labels: Mapping[str, str] = frozendict()
     owners: tuple[Owner, ...] = ()
     spec: Spec = Spec()
     going: Deletion | None = None
@@ -102,7 +102,7 @@ class LiveResource(HostOrPort):
     kind: ClassVar[HostKind] = OF_OPERATOR
     is_observed: ClassVar[bool] = False
 
-    def find_differences(self, resource: "Resource") -> Iterator[FieldChange]:
+    def find_differences(self, resource: Resource) -> Iterator[FieldChange]:
         """Yield the fields that pic plans for it and whose live value differs."""
         raise NotImplementedError
 
@@ -206,7 +206,7 @@ class Family(StrEnum):
     AAAA = "AAAA"
 
     @classmethod
-    def of(cls, ip: str) -> "Family":
+    def of(cls, ip: str) -> Family:
         """Return the family of a valid address."""
         # The address is valid, so a colon is enough to recognise IPv6.
         return cls.AAAA if ":" in ip else cls.A
@@ -318,7 +318,7 @@ class Resource(HostOrPort):
         """Namespace and name."""
         return self.namespace, self.name
 
-    def with_block(self) -> "Resource":
+    def with_block(self) -> Resource:
         """Return a copy that lets nobody in."""
         http = replace(self.spec.http, block_access=True)
         return replace(self, spec=replace(self.spec, http=http))

@@ -14,7 +14,7 @@ from pic.model.plan import Plan
 from pic.model.resources import Resource
 from pic.model.spec import Spec
 
-Json = dict[str, object]
+type Json = dict[str, object]
 
 PLAN_VERSION = 1
 _ABSENT: tuple[object, ...] = (None, {}, [])
@@ -161,7 +161,7 @@ def dump_notice(value: Notice) -> Json:
     return result
 
 
-Order = tuple[int, str, str, str, int]
+type Order = tuple[int, str, str, str, int]
 
 
 def rank_backend(backend: Backend) -> Order:

@@ -1,7 +1,7 @@
 """Defines the snapshot: the objects, hosts and records that one run has read. No I/O."""
 
 from collections.abc import Mapping
-from dataclasses import KW_ONLY, dataclass, field
+from dataclasses import KW_ONLY, dataclass
 
 from pic.model.access_control.secrets import Secret
 from pic.model.files import FilesRead
@@ -95,29 +95,29 @@ class Snapshot:
     live: tuple[LiveResource, ...] = ()
     schema: Schema = CURRENT_CRD
     records: tuple[LiveRecord, ...] | None = None
-    unread: Mapping[str, UnresponsiveTarget] = field(default_factory=dict)
+    unread: Mapping[str, UnresponsiveTarget] = frozendict()
     registers: Mapping[str, Register] | None = None
     now: str = ""
     state: StateMemory | None = None
     files: FilesRead | None = None
-    shadows: Mapping[str, str] = field(default_factory=dict)
+    shadows: Mapping[str, str] = frozendict()
     published: Published | None = None
     operated: tuple[LiveResource, ...] = ()
     gateways: tuple[Gateway, ...] = ()
     grants: tuple[Grant, ...] = ()
-    failures: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    failures: Mapping[str, Mapping[str, str]] = frozendict()
     is_chosen: bool = False
-    secrets: Mapping[Key, Secret] = field(default_factory=dict)
+    secrets: Mapping[Key, Secret] = frozendict()
     unlisted: int = 0
-    servers: Mapping[str, Server] = field(default_factory=dict)
-    writes: Mapping[str, Writes] = field(default_factory=dict)
+    servers: Mapping[str, Server] = frozendict()
+    writes: Mapping[str, Writes] = frozendict()
     unused: tuple[Unused, ...] = ()
     middlewares: tuple[Middleware, ...] = ()
     unchosen: tuple[Ingress, ...] = ()
     unchosen_unreadable: tuple[Unreadable, ...] = ()
-    gateway_classes: Mapping[str, str] = field(default_factory=dict)
+    gateway_classes: Mapping[str, str] = frozendict()
     ingress_routes: tuple[IngressRoute, ...] = ()
-    traefik_services: Mapping[Key, ProxyRule] = field(default_factory=dict)
+    traefik_services: Mapping[Key, ProxyRule] = frozendict()
 
     def is_only_in_files(self, source: Ingress) -> bool:
         """Say whether an object lacks what a cluster would add, such as a class or a status."""

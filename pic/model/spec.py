@@ -27,12 +27,12 @@ class TunnelRef:
         object.__setattr__(self, "sites", tuple(self.name.split(",")))
 
     @classmethod
-    def from_sites(cls, names: Iterable[str]) -> "TunnelRef":
+    def from_sites(cls, names: Iterable[str]) -> TunnelRef:
         """Return the reference to some sites, by `Site.reference`, which has no comma."""
         return cls(",".join(sorted(set(names))))
 
     @classmethod
-    def from_entry(cls, entry: HostEntry) -> "TunnelRef | None":
+    def from_entry(cls, entry: HostEntry) -> TunnelRef | None:
         """Return the tunnel that the register has for a host; None if it has none.
 
         The entry stores it as `NAMESPACE/NAME`.
@@ -105,7 +105,7 @@ class Spec:
             self.access, sso=sso, blocked=blocked, enabled=self.enabled is not False
         )
 
-    def with_policy(self, policy: AccessPolicy) -> "Spec":
+    def with_policy(self, policy: AccessPolicy) -> Spec:
         """Return a copy that declares a policy's login, block, `enabled` and managed parts.
 
         A private host stays private and a public one public, whatever the policy says. A private

@@ -9,7 +9,7 @@ an empty value.
 import contextlib
 import json
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 
 from pic.core.json_values import MalformedError, as_map
 from pic.model import formats
@@ -37,9 +37,9 @@ class Writes:
         is_stored: Whether the cluster has all of this; if not, some of it is from the state.
     """
 
-    unconfirmed: Mapping[str, Access] = field(default_factory=dict)
+    unconfirmed: Mapping[str, Access] = frozendict()
     is_all: bool = False
-    credential_ids: Mapping[ResourceId, Mapping[str, int]] = field(default_factory=dict)
+    credential_ids: Mapping[ResourceId, Mapping[str, int]] = frozendict()
     is_stored: bool = True
 
     @property
@@ -47,7 +47,7 @@ class Writes:
         """Whether any write is unconfirmed. Even a run that deploys nothing may confirm it."""
         return self.is_all or bool(self.unconfirmed)
 
-    def with_failed(self, names: Iterable[str]) -> "Writes":
+    def with_failed(self, names: Iterable[str]) -> Writes:
         """Return a copy in which the hosts of failed changes count as unconfirmed too.
 
         `names` are the names of the failed changes. One with a slash, such as the DNS record

@@ -2,7 +2,7 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from pic.model import names
 from pic.model.ingress import Key
@@ -10,7 +10,6 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.planning.desired import Desired
 from pic.planning.notice_log import NoticeLog
 
-_Decision = TypeVar("_Decision")
 MOST_OF_A_SERVICE = 10
 _MORE_PORTS = (
     f"more than {MOST_OF_A_SERVICE} ports of this Service have this problem. Correct the ports"
@@ -106,11 +105,15 @@ class FullDecisionLog(DecisionLog):
         """Keep a decision about a source or a host."""
         self._decisions[type(decision), subject].append(decision)
 
-    def get_decisions(self, kind: type[_Decision], subject: Key | str) -> Sequence[_Decision]:
+    def get_decisions[Decision](
+        self, kind: type[Decision], subject: Key | str
+    ) -> Sequence[Decision]:
         """Return the decisions of one type about a subject, the oldest first."""
         return self._decisions.get((kind, subject), ())
 
-    def get_last_decision(self, kind: type[_Decision], subject: Key | str) -> _Decision | None:
+    def get_last_decision[Decision](
+        self, kind: type[Decision], subject: Key | str
+    ) -> Decision | None:
         """Return the latest decision of one type about a subject; None if there is none."""
         decisions = self.get_decisions(kind, subject)
         return decisions[-1] if decisions else None

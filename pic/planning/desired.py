@@ -160,35 +160,35 @@ class Desired:
     resources: tuple[Resource, ...] = ()
     records: tuple[Record, ...] = ()
 
-    ignored: Mapping[Key, Stop] = field(default_factory=dict)
+    ignored: Mapping[Key, Stop] = frozendict()
     refused_hosts: tuple[RefusedClaim, ...] = ()
     refused_records: tuple[RefusedClaim, ...] = ()
-    obstacles: Mapping[str, Stop] = field(default_factory=dict)
+    obstacles: Mapping[str, Stop] = frozendict()
     conflicts: frozenset[str] = frozenset()
     foreign_records: frozenset[str] = frozenset()
     unread_lists: tuple[str, ...] = ()
 
-    approved_moves: Mapping[str, str] = field(default_factory=dict)
-    moved_from: Mapping[str, str] = field(default_factory=dict)
-    approved_owners: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    approved_moves: Mapping[str, str] = frozendict()
+    moved_from: Mapping[str, str] = frozendict()
+    approved_owners: Mapping[str, Mapping[str, str]] = frozendict()
     rerouted: frozenset[str] = frozenset()
-    gateways: Mapping[Key, Collection[str]] = field(default_factory=dict)
-    behind_proxy: Mapping[str, Sequence[Ref]] = field(default_factory=dict)
-    list_blocks: Mapping[str, Notice] = field(default_factory=dict)
+    gateways: Mapping[Key, Collection[str]] = frozendict()
+    behind_proxy: Mapping[str, Sequence[Ref]] = frozendict()
+    list_blocks: Mapping[str, Notice] = frozendict()
     closed_ports: frozenset[Key] = frozenset()
-    named_by: Mapping[str, Sequence[Ingress]] = field(default_factory=dict)
+    named_by: Mapping[str, Sequence[Ingress]] = frozendict()
     perhaps_wanted: frozenset[str] = frozenset()
 
-    requested_access: Mapping[Key, RequestedAccess] = field(default_factory=dict)
-    removal_reasons: Mapping[Key, Cause] = field(default_factory=dict)
-    widening_reasons: Mapping[str, Cause] = field(default_factory=dict)
-    protection_requests: Mapping[str, ProtectionRequest] = field(default_factory=dict)
-    readable_sources: Mapping[str, Sequence[Key]] = field(default_factory=dict)
-    claimants: Mapping[str, Claimants] = field(default_factory=dict)
+    requested_access: Mapping[Key, RequestedAccess] = frozendict()
+    removal_reasons: Mapping[Key, Cause] = frozendict()
+    widening_reasons: Mapping[str, Cause] = frozendict()
+    protection_requests: Mapping[str, ProtectionRequest] = frozendict()
+    readable_sources: Mapping[str, Sequence[Key]] = frozendict()
+    claimants: Mapping[str, Claimants] = frozendict()
     unclear_requirements: frozenset[str] = frozenset()
     narrowers: tuple[HostNarrower, ...] = field(default=(), compare=False, repr=False)
 
-    def __or__(self, other: "Desired") -> "Desired":
+    def __or__(self, other: Desired) -> Desired:
         """Return the desired state of two targets together.
 
         Field by field, tuples are concatenated, and sets and mappings are united.

@@ -6,7 +6,7 @@ host asks for more.
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from enum import Enum, auto
 
 from pic.model.access_control.access import NO_ACCESS, Access
@@ -71,7 +71,7 @@ class ReadOptions:
     """
 
     mode: ReadMode = ReadMode.PLAN
-    resources: Mapping[ResourceId, DetailLevel] = field(default_factory=dict)
+    resources: Mapping[ResourceId, DetailLevel] = frozendict()
     settled: frozenset[ResourceId] = frozenset()
 
 

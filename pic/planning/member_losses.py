@@ -30,7 +30,7 @@ from pic.planning.sources import annotations
 from pic.planning.sources.keys import PASSING
 
 # The live hosts that no source asks for, by the hash of each former source.
-RemovedHosts = Mapping[str, Sequence[LiveResource]]
+type RemovedHosts = Mapping[str, Sequence[LiveResource]]
 _UNKNOWN = "which Pangolin does not know, or knows more than once"
 
 

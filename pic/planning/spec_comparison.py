@@ -80,7 +80,7 @@ def specs_agree(planned: Spec, live: Spec) -> bool:
     return (
         _FIELDS_EXCEPT_BACKENDS(planned) == _FIELDS_EXCEPT_BACKENDS(live)
         and len(planned.targets) == len(live.targets)
-        and all(map(_backend_agrees, planned.targets, live.targets))
+        and all(map(_backend_agrees, planned.targets, live.targets, strict=True))
     )
 
 

@@ -9,7 +9,7 @@ import re
 import shlex
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import KW_ONLY, asdict, dataclass, field, replace
+from dataclasses import KW_ONLY, asdict, dataclass, replace
 from enum import StrEnum
 
 import yaml
@@ -107,7 +107,7 @@ class Entry:
     level: str = ""
     partly_read: bool = False
     reason: str = ""
-    annotations: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    annotations: Mapping[str, Mapping[str, str]] = frozendict()
     differences: Sequence[str] = ()
     changes: Sequence[str] = ()
     warnings: Sequence[str] = ()
@@ -130,10 +130,10 @@ class Import:
     """
 
     resources: Sequence[Entry]
-    unread: Mapping[str, str] = field(default_factory=dict)
+    unread: Mapping[str, str] = frozendict()
     sites: Sequence[str] = ()
     manifests: Sequence[Raw] = ()
-    settings: Mapping[str, object] = field(default_factory=dict)
+    settings: Mapping[str, object] = frozendict()
     further_hosts: Sequence[str] = ()
     site_names: Sequence[str] = ()
     own_objects: Sequence[str] = ()

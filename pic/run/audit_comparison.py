@@ -13,7 +13,7 @@ from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.resource_id import ResourceId
 from pic.run.run_context import RunContext, gather_context, read_for_next_plan, with_readings
 
-Readings = Mapping[ResourceId, HostReading]
+type Readings = Mapping[ResourceId, HostReading]
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,7 +1,7 @@
 """Compares the cluster with and without the files of a branch, and builds the review of it."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 
 from pic.model.files import Change, FilesRead, Unrendered
 from pic.model.notices import Notice
@@ -43,9 +43,9 @@ class Comparison:
     outside: tuple[OutsideExposure, ...] = ()
     hidden: tuple[Unrendered, ...] = ()
     findings: Sequence[Block] = ()
-    outages: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    outages: Mapping[str, Sequence[str]] = frozendict()
 
-    def with_context(self, context: RunContext) -> "Comparison":
+    def with_context(self, context: RunContext) -> Comparison:
         """Return the comparison with a newly planned context; `self` if the changes are equal.
 
         As in the first plan, a branch that deletes the last sources counts as removing every host.
@@ -54,7 +54,7 @@ class Comparison:
         context = _prepare_for_review(context, has_branch=self.notices_before is not None)
         return self if context.changes == self.context.changes else replace(self, context=context)
 
-    def with_outages(self, base_plans: Iterable[Plan]) -> "Comparison":
+    def with_outages(self, base_plans: Iterable[Plan]) -> Comparison:
         """Return the comparison with the hosts that only the branch blocks by mistake."""
         outages = protection_findings.find_new_outages(self.context, base_plans)
         blocks = protection_findings.build_outage_blocks(outages)

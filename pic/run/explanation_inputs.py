@@ -1,7 +1,7 @@
 """Gathers the inputs of `pic explain` and the page: a run context, and each live host's status."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import asdict, dataclass, field, replace
+from dataclasses import asdict, dataclass, replace
 from functools import cached_property
 
 from pic.cluster import endpoint_slices
@@ -37,7 +37,7 @@ class StackStatus:
     """
 
     context: RunContext
-    rows: Mapping[tuple[str, str], StatusRow] = field(default_factory=dict)
+    rows: Mapping[tuple[str, str], StatusRow] = frozendict()
     objects: Sequence[Raw] = ()
     by_plan: bool = True
     endpoints: Endpoints = NOT_LISTED

@@ -40,8 +40,8 @@ _BASIC_LOGIN_CHALLENGE = 'Basic realm="pangolin"'
 _PLACEHOLDER = b">Private Placeholder"
 _MOST_PAGE_BYTES = 256 * 1024
 
-Read = Callable[[], StatusReport]
-Ask = Callable[[str, str], "ProbeResult"]
+type Read = Callable[[], StatusReport]
+type Ask = Callable[[str, str], "ProbeResult"]
 
 
 class ProbeOutcome(StrEnum):

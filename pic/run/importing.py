@@ -45,7 +45,7 @@ from pic.targets.pangolin_api.importing.manifests import Objects
 from pic.targets.pangolin_api.importing.proposals import CannotMoveError, Edit, ProposedMove
 from pic.targets.pangolin_api.importing.proxy_addresses import WaysToProxies
 
-FindControllers = Callable[[Transport, Settings], Sequence[ControllerEntry]]
+type FindControllers = Callable[[Transport, Settings], Sequence[ControllerEntry]]
 # Whoever may write into this namespace may expose its addresses, so it is one of its own.
 EXTERNAL_NAMESPACE = "pic-external"
 

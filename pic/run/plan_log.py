@@ -2,7 +2,7 @@
 
 import logging
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from pic.core.remedies import Approve
 from pic.core.wording import Renderer
@@ -12,7 +12,7 @@ from pic.model.notices import Held, Level, Notice, Reason, Ref, format_approval_
 # An annotation may contain 256 KiB. A log line shows this many characters of its value.
 MAX_VALUE = 80
 
-Values = Mapping[tuple[Ref, str], str]
+type Values = Mapping[tuple[Ref, str], str]
 """The values of annotations, by object and key."""
 
 
@@ -27,7 +27,7 @@ class LogLine:
 
     level: int
     message: str
-    fields: Mapping[str, str] = field(default_factory=dict)
+    fields: Mapping[str, str] = frozendict()
 
 
 def collect_invalid_values(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> Values:

@@ -74,7 +74,7 @@ def _read_config(path: Path) -> Raw:
     try:
         content, _ = yaml_text.read_with_lines(path, pulumi_yaml.PulumiLoader)
         return misplaced.get_config(as_map(content, path.name))
-    except (OSError, YamlError, MalformedError):
+    except OSError, YamlError, MalformedError:
         # The reader of the settings reports a damaged file.
         return {}
 
@@ -151,7 +151,7 @@ def _find_key_server(
         # In a file that pic itself reads, pic:context overrules the current context.
         context = own_context if source in own_files else ""
         return find_server([source], get_context(keys) or context, cluster)
-    except (ClusterError, MalformedError, YamlError):
+    except ClusterError, MalformedError, YamlError:
         return ""
 
 

@@ -45,7 +45,7 @@ class DetailReader:
     future_secrets: frozenset[tuple[str, str]] = frozenset()
     reader: HostReader | None = field(default=None, repr=False)
 
-    def with_level(self, ids: Iterable[ResourceId], level: DetailLevel) -> "DetailReader":
+    def with_level(self, ids: Iterable[ResourceId], level: DetailLevel) -> DetailReader:
         """Return a reader that also reads the given resources at a detail level."""
         levels = {**self.read_options.resources, **dict.fromkeys(ids, level)}
         return replace(self, read_options=replace(self.read_options, resources=levels))
@@ -92,7 +92,7 @@ class Reading:
     detail_reader: DetailReader = NO_DETAIL_READER
     observed: bool = False
 
-    def read(self, settings: Settings) -> "Reading":
+    def read(self, settings: Settings) -> Reading:
         """Return this object unchanged, so that it can serve as a `SnapshotReader`."""
         del settings
         return self

@@ -61,12 +61,12 @@ class RunContext:
     plan: Plan
     changes: Changes
     reported_warnings: tuple[str, ...] = ()
-    deferred: Mapping[str, LiveResource] = field(default_factory=dict)
-    kept: Mapping[str, Sequence[Declaration]] = field(default_factory=dict)
+    deferred: Mapping[str, LiveResource] = frozendict()
+    kept: Mapping[str, Sequence[Declaration]] = frozendict()
     detail_reader: DetailReader = readers.NO_DETAIL_READER
-    last_outputs: Mapping[str, object] = field(default_factory=dict)
+    last_outputs: Mapping[str, object] = frozendict()
     log: DecisionLog = field(default_factory=DecisionLog, compare=False, repr=False)
-    repairs: Mapping[str, str] = field(default_factory=dict)
+    repairs: Mapping[str, str] = frozendict()
     kept_register: Sequence[Declaration] = ()
 
     @property

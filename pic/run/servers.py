@@ -45,7 +45,7 @@ def _find_backend_addresses(environment: Mapping[str, str]) -> Iterator[str]:
         if not url and environment.get("PULUMI_ACCESS_TOKEN"):
             url = _PULUMI_CLOUD
         parts = urlsplit(url)
-    except (ValueError, RuntimeError, OSError):
+    except ValueError, RuntimeError, OSError:
         # A review must work without a backend or a home folder. Code that opens the backend reports
         # these errors.
         return

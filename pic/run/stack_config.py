@@ -168,7 +168,7 @@ def build(stack: str | None, settings: Settings, remarks: tuple[Notice, ...] = (
     return StackConfig(settings, label, ownership, remarks)
 
 
-def build_for_component(record: "ComponentRecord", pairs: Sequence[str] = ()) -> StackConfig:
+def build_for_component(record: ComponentRecord, pairs: Sequence[str] = ()) -> StackConfig:
     """Return the configuration of a `pic.Exposure`. Environment variables do not add to it.
 
     `record` is what Pulumi's state has of the component. `pairs` are `KEY=VALUE` flags that

@@ -16,7 +16,7 @@ from pic.run.run_context import RunContext, gather_context
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import RESOURCE
 
-Readings = Mapping[ResourceId, HostReading]
+type Readings = Mapping[ResourceId, HostReading]
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,6 @@ import contextlib
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
-from typing import TypeAlias
 
 from pic.cluster import events, listing
 from pic.cluster.listing import CORE, StatusError
@@ -39,7 +38,7 @@ from pic.snapshot.register import list_buckets
 
 NOT_FOUND = 404
 
-Warn: TypeAlias = Callable[[str], None]
+type Warn = Callable[[str], None]
 LOG: Warn = partial(logs.log, logs.WARN)
 
 

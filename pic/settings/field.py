@@ -3,13 +3,10 @@
 import dataclasses
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, cast
 
 from pic.core import wording
 from pic.settings import readers
-
-T = TypeVar("T")
-T_co = TypeVar("T_co", covariant=True)
 
 
 class Tenants(StrEnum):
@@ -99,7 +96,7 @@ class Scheme(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Values(Generic[T_co]):
+class Values[T]:
     """The values that a setting allows.
 
     Attributes:
@@ -107,11 +104,11 @@ class Values(Generic[T_co]):
         allowed: The allowed values, as error messages name them.
     """
 
-    reader: readers.Reader[T_co]
+    reader: readers.Reader[T]
     allowed: str
 
 
-def setting(
+def setting[T](
     default: T,
     values: Values[T],
     description: wording.Text,

@@ -88,7 +88,7 @@ def check_other_files(root: Path, stack: str) -> Iterator[str]:
 def _has_settings(path: Path) -> bool:
     try:
         content = yaml_text.read(path)
-    except (OSError, YamlError):
+    except OSError, YamlError:
         return True
     return isinstance(content, dict) and bool(content.get("config") or content.get("environment"))
 
@@ -118,7 +118,7 @@ def check_environment(environment: Mapping[str, str], known: Collection[str]) ->
 def _parse_config_keys(text: str) -> set[str]:
     try:
         config = json.loads(text or "{}")
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return set()
     keys = config if isinstance(config, dict) else {}
     return {key.removeprefix(PREFIX) for key in keys if key.startswith(PREFIX)}
@@ -129,7 +129,7 @@ def advise_parent_project(folder: Path) -> str:
     for parent in (folder, *folder.parents):
         try:
             content = yaml_text.read(parent / _OWN_FILE)
-        except (OSError, YamlError):
+        except OSError, YamlError:
             continue
         if parent != folder and isinstance(content, dict) and content.get("name") == PROJECT:
             return f"this folder is inside the project {parent}, so run pic there"

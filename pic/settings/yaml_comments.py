@@ -9,6 +9,7 @@ such as `1234567890e12345` back as `.inf`.
 
 from collections import defaultdict
 from collections.abc import Iterator
+from typing import cast
 
 import yaml
 
@@ -61,10 +62,12 @@ def _split_lines(text: str) -> Iterator[tuple[str, str]]:
     lines = text.splitlines()
     ends: dict[int, int] = {}
     for token in yaml.scan(text):
-        for number in range(token.start_mark.line, token.end_mark.line):
+        # Only a token that a program has made lacks its marks.
+        start, end = cast("tuple[yaml.Mark, yaml.Mark]", (token.start_mark, token.end_mark))
+        for number in range(start.line, end.line):
             ends[number] = len(lines[number])
-        if token.end_mark.index > token.start_mark.index:
-            ends[token.end_mark.line] = token.end_mark.column
+        if end.index > start.index:
+            ends[end.line] = end.column
     for number, line in enumerate(lines):
         end = ends.get(number, 0)
         yield line[:end], line[end:].rstrip()

@@ -6,7 +6,7 @@ object that cannot be parsed becomes `Unreadable` and affects no other object. N
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from pic.core.json_values import Raw, as_str
 from pic.model import names
@@ -47,8 +47,6 @@ from pic.snapshot.pangolin import SCHEMA_TARGETS
 if TYPE_CHECKING:
     from pic.snapshot.files.manifests import Manifests  # the watcher reads no files
 
-Going = TypeVar("Going", Ingress, LiveResource)
-
 
 @dataclass(frozen=True, slots=True)
 class RawSnapshot:
@@ -70,22 +68,22 @@ class RawSnapshot:
         secrets: The Secrets that have warnings, for a snapshot file.
     """
 
-    objects: Mapping[str, Sequence[Raw]] = field(default_factory=dict)
+    objects: Mapping[str, Sequence[Raw]] = frozendict()
     cluster_id: str = ""
     schema: Schema = SCHEMA_TARGETS
     records: tuple[LiveRecord, ...] | None = None
-    unread: Mapping[str, UnresponsiveTarget] = field(default_factory=dict)
+    unread: Mapping[str, UnresponsiveTarget] = frozendict()
     now: str = ""
     files: FilesRead | None = None
     origins: Mapping[int, str] = field(default_factory=dict, compare=False)
-    shadows: Mapping[str, str] = field(default_factory=dict)
+    shadows: Mapping[str, str] = frozendict()
     published: Published | None = None
     neighbours: frozenset[str] = frozenset()
-    servers: Mapping[str, Server] = field(default_factory=dict)
-    secrets: Mapping[tuple[str, str], Secret] = field(default_factory=dict)
+    servers: Mapping[str, Server] = frozendict()
+    secrets: Mapping[tuple[str, str], Secret] = frozendict()
 
 
-def from_manifests(read: "Manifests", schema: Schema) -> RawSnapshot:
+def from_manifests(read: Manifests, schema: Schema) -> RawSnapshot:
     """Sort the objects of files by kind, and keep the files' summary and each object's origin."""
     raw = from_documents((document.body for document in read.documents), schema)
     # The Namespaces are for the labels that listeners select, and for misplaced logins.
@@ -207,7 +205,9 @@ def make_unlisted_placeholder(problem: str = "") -> Raw:
     return {"metadata": {"name": UNLISTED}, "problem": problem}
 
 
-def _with_namespace_deletion(parsed: Going, deletions: Mapping[str, Deletion]) -> Going:
+def _with_namespace_deletion[Going: (Ingress, LiveResource)](
+    parsed: Going, deletions: Mapping[str, Deletion]
+) -> Going:
     """Count an object as being deleted if Kubernetes deletes its namespace, and so all in it."""
     deletion = parsed.going or deletions.get(parsed.namespace)
     return parsed if deletion is parsed.going else replace(parsed, going=deletion)

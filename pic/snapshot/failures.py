@@ -46,7 +46,7 @@ def read_writes(config_maps: Iterable[Raw]) -> dict[str, Writes]:
     for stack, body in _select_failure_buckets(config_maps):
         try:
             found[stack] = _parse_writes(decode_value(get_data(body).get(_WRITES)))
-        except (MalformedError, ValueError):
+        except MalformedError, ValueError:
             # It may have named any host.
             found[stack] = Writes(is_all=True)
     return found

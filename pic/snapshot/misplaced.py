@@ -15,7 +15,7 @@ from pic.settings.kinds import BY_NAME, GATEWAY, INGRESS_CLASS, LISTENER_SET, NA
 from pic.snapshot.loose import get_map
 from pic.snapshot.parse import lists_ports
 
-_Key = tuple[str, str, str]
+type _Key = tuple[str, str, str]
 _NESTED = (dict, list)
 _ENABLED = f"{annotations.PREFIX}enabled"
 # The maps and lists that a source or a Gateway rightly has, by the part that has them.

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TypeVar
 
 from pic.core.json_values import MalformedError, Raw, as_str
 from pic.model import names
@@ -11,8 +10,6 @@ from pic.model.snapshot import Unreadable
 from pic.settings.kinds import HTTP_ROUTE, INGRESS, INGRESS_ROUTE
 from pic.snapshot import misplaced, parse
 from pic.snapshot.loose import get_map, get_name, get_str
-
-T = TypeVar("T")
 
 
 @dataclass
@@ -29,7 +26,7 @@ class ObjectReader:
     origins: Mapping[int, str]
     unreadable: list[Unreadable] = field(default_factory=list)
 
-    def read(
+    def read[T](
         self, kind: str, parser: Callable[[Raw], T], bodies: Sequence[Raw] | None = None
     ) -> tuple[T, ...] | None:
         """Parse the objects of a kind, or only `bodies`; None if that kind was not read."""

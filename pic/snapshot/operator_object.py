@@ -1,7 +1,7 @@
 """Defines a PangolinResource in the cluster as a live host. No I/O."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 
 from pic.model import field_paths, names, serialise
 from pic.model.resources import FieldChange, LiveResource, Resource
@@ -25,7 +25,7 @@ class OperatorObject(LiveResource):
 
     owned: frozenset[str] | None = None
     managed: bool = False
-    edits: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    edits: Mapping[str, tuple[str, ...]] = frozendict()
     generation: int = 0
     status: str = ""
 

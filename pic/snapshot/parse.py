@@ -184,7 +184,7 @@ def parse_timestamp(value: object) -> str:
         moment = moment if moment.tzinfo else moment.replace(tzinfo=UTC)
         return moment.astimezone(UTC).isoformat()
     # Near year 1 or 9999, a change of the time zone leaves the range of Python's dates.
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return ""
 
 

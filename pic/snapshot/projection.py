@@ -25,7 +25,7 @@ from pic.settings import kinds
 from pic.snapshot import misplaced, parse, unused
 from pic.snapshot.loose import get_map, get_str
 
-Projection = Callable[[object], object]
+type Projection = Callable[[object], object]
 ISTIO_TLS_MODE = "gateway.istio.io/tls-terminate-mode"
 _DEEPEST = 100
 _HASH = re.compile(r"sha256:[0-9a-f]{16}")

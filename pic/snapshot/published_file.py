@@ -5,7 +5,6 @@ Of a password, a PIN or a basic login it says only that there is one.
 """
 
 from collections.abc import Callable, Sequence
-from typing import TypeVar
 
 from pic.core.errors import PangolinError
 from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map, as_str
@@ -26,8 +25,6 @@ from pic.model.resource_id import ResourceId
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.loose import get_bool
 from pic.snapshot.strict import parse_list, parse_map
-
-T = TypeVar("T")
 
 
 def serialise_published(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
@@ -157,7 +154,7 @@ def _parse_members(body: Raw) -> Members:
     )
 
 
-def _parse_rows(body: Raw, name: str, make: Callable[[Sequence[object]], T]) -> tuple[T, ...]:
+def _parse_rows[T](body: Raw, name: str, make: Callable[[Sequence[object]], T]) -> tuple[T, ...]:
     """Parse each row of the list `name` with `make`."""
     try:
         return tuple(make(as_list(row, name)) for row in as_list(body.get(name), name))

@@ -8,7 +8,7 @@ nothing has changed since then, no new plan is made.
 import hashlib
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 
 from pic.cluster import listing, secrets, write_backs
 from pic.cluster.listing import Transport
@@ -48,7 +48,7 @@ TIMEOUTS = ReadTimeouts(lock=1.0, connect=2.0, response=5.0)
 # The most Secrets that one check asks for, so that tenants cannot multiply the requests.
 SECRETS_A_CHECK = 16
 
-Version = tuple[int, TargetReading, tuple[bytes, ...] | None, Mapping[str, list[bytes]]]
+type Version = tuple[int, TargetReading, tuple[bytes, ...] | None, Mapping[str, list[bytes]]]
 """The changes of the store so far, the records, and the namespaces."""
 
 
@@ -82,7 +82,7 @@ class Evaluator:
     config: StackConfig
     transport: Transport
     store: ObjectStore
-    environment: Mapping[str, str] = field(default_factory=dict)
+    environment: Mapping[str, str] = frozendict()
     timeouts: ReadTimeouts = TIMEOUTS
     deployed: Raw | None = None
     plan_count: int = 0

@@ -61,7 +61,7 @@ class Intervals:
     leading: float = NEVER
 
     @classmethod
-    def of(cls, settings: Settings) -> "Intervals":
+    def of(cls, settings: Settings) -> Intervals:
         """Return the intervals of a stack."""
         return cls(
             quiet=settings.quiet_max_ms / 1000,

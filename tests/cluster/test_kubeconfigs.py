@@ -14,6 +14,7 @@ import pytest
 from dev import toolchain
 from pic.cluster import connection
 from pic.core.errors import ClusterError
+from pic.core.http import Timeouts
 from pic.settings.parse import Settings
 from tests.support.identities import Proxy, Whoami, make_certificates, serving
 
@@ -182,7 +183,7 @@ def environment_of(world, cluster, user, variables=None):
 
 
 def connect(environment):
-    return connection.connect(Settings(), environment, connection.Timeouts(retries=0))
+    return connection.connect(Settings(), environment, Timeouts(retries=0))
 
 
 def watched(transport):

@@ -26,24 +26,24 @@ class History:
         self.born: dict[str, int] = {}
         self.now = 0.0
 
-    def ingress(self, change: str, *hosts: str, name: str = "web", space: str = "a") -> "History":
+    def ingress(self, change: str, *hosts: str, name: str = "web", space: str = "a") -> History:
         uid = f"i-{space}-{name}"
         return self._add(Observation(0, 0, INGRESS, change, space, name, uid, hosts))
 
     def resource(
         self, change: str, host: str, *, owner: str = "i-a-web", space: str = "a", at: int = 0
-    ) -> "History":
+    ) -> History:
         name, uid = f"pic-{host}", f"r-{space}-{host}-{at}"
         return self._add(Observation(0, 0, RESOURCE, change, space, name, uid, (host,), (owner,)))
 
-    def _add(self, event: Observation) -> "History":
+    def _add(self, event: Observation) -> History:
         self.now += 1
         revision = len(self.events) + 1
         born = self.born.setdefault(event.uid, revision)
         self.events.append(event._replace(revision=revision, at=self.now, born=born))
         return self
 
-    def later(self, seconds: float) -> "History":
+    def later(self, seconds: float) -> History:
         self.now += seconds
         return self
 

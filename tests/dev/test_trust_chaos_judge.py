@@ -32,16 +32,16 @@ class History:
 
     def ingress(
         self, change: str, *hosts: str, space: str = "a", asks: frozenset[str] = frozenset()
-    ) -> "History":
+    ) -> History:
         return self._add((INGRESS, change, space, f"i-{space}"), hosts, protections=asks)
 
-    def resource(self, change: str, host: str, space: str = "a", **fields: Any) -> "History":
+    def resource(self, change: str, host: str, space: str = "a", **fields: Any) -> History:
         about = (RESOURCE, change, space, f"r-{space}-{host}")
         return self._add(about, (host,), **{"leads_to": LEADS, **fields})
 
     def _add(
         self, about: tuple[str, str, str, str], hosts: tuple[str, ...], **fields: Any
-    ) -> "History":
+    ) -> History:
         now = len(self.events) + 1
         event = Observation(now, float(now), *about, about[-1], hosts, (), now)
         self.events.append(event._replace(**fields))

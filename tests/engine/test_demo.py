@@ -18,7 +18,7 @@ ROOT = Path(__file__).parents[2]
 
 
 @contextmanager
-def demo(tmp_path: Path) -> Iterator["subprocess.Popen[str]"]:
+def demo(tmp_path: Path) -> Iterator[subprocess.Popen[str]]:
     process = subprocess.Popen(
         [sys.executable, "-m", "dev.demos.demo"],
         cwd=ROOT,

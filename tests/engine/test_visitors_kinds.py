@@ -209,7 +209,7 @@ def test_a_private_host_answers_the_client_of_its_user_and_not_the_internet(site
             try:
                 connection.request("GET", "/", headers={"Host": site.host("inside")})
                 return connection.getresponse().read() == b"a /"
-            except (OSError, http.client.HTTPException):
+            except OSError, http.client.HTTPException:
                 return False
 
     site.finds({("outside", "/"): "a /", ("inside", "/"): NO_ROUTE})

@@ -137,7 +137,7 @@ class Proxy:
     patience: float = 10
 
     @classmethod
-    def of(cls, environment: Mapping[str, str] = os.environ, name: str = PROXY) -> "Proxy":
+    def of(cls, environment: Mapping[str, str] = os.environ, name: str = PROXY) -> Proxy:
         host, _, port = environment[name].rpartition(":")
         return cls((host, int(port)), ssl.create_default_context(cafile=environment.get(PROXY_CA)))
 
@@ -216,7 +216,7 @@ class Member:
     internal: str
 
     @classmethod
-    def of(cls, environment: Mapping[str, str] = os.environ) -> "Member | None":
+    def of(cls, environment: Mapping[str, str] = os.environ) -> Member | None:
         names = ("USER", "PASSWORD", "DASHBOARD", "INTERNAL")
         values = [environment.get(f"PANGOLIN_TEST_{name}", "") for name in names]
         return cls(*values) if all(values) else None

@@ -25,7 +25,7 @@ _OUTCOME = re.compile(r'pic_runs_total\{outcome="(\w+)"\} (\d+)')
 class Watcher:
     """A process, and the lines that it has logged so far."""
 
-    process: "subprocess.Popen[str]"
+    process: subprocess.Popen[str]
     lines: list[str] = field(default_factory=list)
 
     @property

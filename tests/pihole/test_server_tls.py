@@ -26,7 +26,7 @@ def test_the_certificate_is_for_one_name_only() -> None:
 
 def trust_authority(pihole):
     context = ssl.create_default_context(cafile=str(pihole.ca))
-    # From Python 3.13, the default refuses an authority without a key usage. pic accepts one.
+    # Python's default refuses an authority without a key usage. pic accepts one.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     return context
 

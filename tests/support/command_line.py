@@ -2,13 +2,12 @@
 
 import re
 from collections.abc import Mapping
-from typing import TypeAlias
 
 from tests.support.wording import says
 
 # The exit code, standard output and standard error, as `run_pic` returns them.
-Result: TypeAlias = tuple[int, str, str]
-Varying: TypeAlias = Mapping[str, str] | None
+type Result = tuple[int, str, str]
+type Varying = Mapping[str, str] | None
 
 # Messages quote these, but they are the words of the operating system.
 OS_ERRORS = {

@@ -1,7 +1,6 @@
 """Names what the tests of the verbs that deploy find in their project."""
 
 from collections.abc import Callable
-from typing import TypeAlias
 
 import pytest
 
@@ -16,5 +15,5 @@ NAME = "pic-prod-web-7144d925"
 CREATED = (HOST, "Ingress prod/web", "PUBLIC", 1)
 CREATING = Outcome(steps={"create": [urn(HOST)]})
 
-Capture: TypeAlias = pytest.CaptureFixture[str]
-UseEngine: TypeAlias = Callable[[Engine], None]
+type Capture = pytest.CaptureFixture[str]
+type UseEngine = Callable[[Engine], None]

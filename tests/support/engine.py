@@ -78,7 +78,7 @@ class _Monitor(mocks.MockMonitor):
     It does not use the library's own deserialising, which leaves event loops open.
     """
 
-    def __init__(self, result: "ProgramRun", faults: Faults) -> None:
+    def __init__(self, result: ProgramRun, faults: Faults) -> None:
         super().__init__(mocks=None)  # type: ignore[arg-type]
         self.result = result
         self.faults = faults

@@ -48,7 +48,7 @@ def pretend() -> None:
     # These have chosen epoll and O_TMPFILE.
     importlib.reload(selectors)
     importlib.reload(tempfile)
-    # With Python 3.13 and glibc 2.34, subprocess has chosen a flag that was removed above.
+    # With glibc 2.34 or newer, subprocess has chosen a flag that was removed above.
     vars(subprocess).update(_HAVE_POSIX_SPAWN_CLOSEFROM=False)
     for name in facts["missing"]:
         sys.modules[name] = None  # type: ignore[assignment]

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import Any, TypeVar
+from typing import Any
 
 import pytest
 
@@ -19,7 +19,6 @@ from tests.support.pangolin_api import HOST
 from tests.support.pangolin_server import serve
 from tests.support.wording import says
 
-E = TypeVar("E", bound=Exception)
 STACK, STACK_ID = "prod", "0123456789abcdef"
 QUICK = PangolinTimeouts(backoff=0.001, retries=2, health=2.0)
 # For a server that never answers.
@@ -53,7 +52,7 @@ def pangolin(version: Version | None = None) -> Iterator[tuple[Pangolin, Client]
 
 
 @contextmanager
-def raising(
+def raising[E: Exception](
     error: type[E], *facts: object, varying: Mapping[str, str] | None = None
 ) -> Iterator[pytest.ExceptionInfo[E]]:
     """Expect an error whose message has these facts and the expected wording."""

@@ -35,7 +35,7 @@ class MemoryPihole:
         self.gate.set()
 
     @contextlib.contextmanager
-    def open(self, owned: frozenset[str] = frozenset()) -> Iterator["MemoryPihole"]:
+    def open(self, owned: frozenset[str] = frozenset()) -> Iterator[MemoryPihole]:
         self.log.append(("open", *sorted(owned)))
         self._fail()
         yield self

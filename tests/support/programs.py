@@ -1,7 +1,6 @@
 """Provides what the tests of the Pulumi program share."""
 
 from collections.abc import Callable
-from typing import TypeAlias
 
 from pic.backend.state import StackState, StateRecord, StateResource
 from pic.core.errors import EngineError
@@ -13,7 +12,7 @@ from tests.support.engine import ProgramRun
 
 # A stack that is bound to the cluster of the fake API server.
 BOUND = {f"pic:{name}": value for name, value in {"clusterId": CLUSTER, **REMEMBERING}.items()}
-RunProgram: TypeAlias = Callable[..., ProgramRun]
+type RunProgram = Callable[..., ProgramRun]
 
 
 class StateEngine(Engine):

@@ -100,7 +100,7 @@ class World:
         mark = " (held)" if waits else " (kept)"
         return resource.policy.label + (mark if resource.kept else "")
 
-    def deploy(self, *objects: Object) -> "World":
+    def deploy(self, *objects: Object) -> World:
         """Plan, and make that live."""
         assert self.see(*objects)
         config = self.config

@@ -48,7 +48,7 @@ class System:
         """The variables with which every other interpreter is one of this system too."""
         return {"PYTHONPATH": str(self.python.parent)}
 
-    def run(self, *words: str | Path, cwd: Path = ROOT) -> "subprocess.CompletedProcess[str]":
+    def run(self, *words: str | Path, cwd: Path = ROOT) -> subprocess.CompletedProcess[str]:
         """Run the interpreter to its end."""
         return subprocess.run(
             [self.python, *words],

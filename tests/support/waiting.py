@@ -5,9 +5,6 @@ import os
 import time
 from collections.abc import Callable
 from pathlib import Path
-from typing import Generic, TypeVar
-
-T = TypeVar("T")
 
 # It only ends a test that hangs, so it is far above what a slow machine needs.
 DEADLINE = 120.0
@@ -38,7 +35,7 @@ def until_moment(condition: Callable[[], object], what: str) -> None:
     until(condition, what, longest_pause=_PAUSE)
 
 
-class Steady(Generic[T]):
+class Steady[T]:
     """Says whether a value has been the same for some time."""
 
     def __init__(self, read: Callable[[], T], seconds: float = 0.5) -> None:

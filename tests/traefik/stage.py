@@ -160,7 +160,7 @@ class Stage:
             try:
                 api.request("GET", "/api/rawdata")
                 routers = json.load(api.getresponse())["routers"]
-            except (OSError, ValueError):
+            except OSError, ValueError:
                 return set()
         return {name.partition("@")[2] for name in routers}
 

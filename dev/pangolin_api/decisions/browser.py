@@ -19,7 +19,7 @@ from dev.pangolin_api.decisions.table import ADMIN, MEMBER
 from dev.pangolin_api.real import SECONDS, UnfitError
 from dev.pangolin_api.visitors import Visitor
 
-Seen = Literal["backend", "login page", "basic prompt", "refused", "nothing"]
+type Seen = Literal["backend", "login page", "basic prompt", "refused", "nothing"]
 _AGENT = {"User-Agent": "Mozilla/5.0"}
 _STATUS: dict[int, Seen] = {200: "backend", 401: "refused", 404: "nothing"}
 

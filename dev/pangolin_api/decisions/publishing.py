@@ -7,7 +7,7 @@ from typing import Any
 from dev.pangolin_api.decisions.table import BASIC_USER, PASSWORDS, PINCODES, Case, Setup
 from dev.pangolin_api.real import listing
 
-Ask = Callable[[str, str, object], Any]
+type Ask = Callable[[str, str, object], Any]
 """Sends a method, a path and a body to the Integration API, and returns the data of the answer."""
 
 

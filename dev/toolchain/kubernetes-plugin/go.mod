@@ -1,6 +1,6 @@
 module kubernetes-plugin
 
-go 1.26.0
+go 1.27.0
 
 // The published name of release 4.25.0.
 require github.com/pulumi/pulumi-kubernetes/provider/v4 v4.0.0-20260115033456-f47bc2d6f199

@@ -51,7 +51,7 @@ class ProtectionCheck:
         success: The sentence for a check that passes; empty if it fails.
     """
 
-    hosts: Sequence["Block"] = ()
+    hosts: Sequence[Block] = ()
     error: PicError | None = None
     success: str = ""
 
@@ -70,7 +70,7 @@ class RunOutcome:
 
     context: RunContext | None = None
     result: DeployResult | None = None
-    for_watcher: list["LogLine"] = field(default_factory=list)
+    for_watcher: list[LogLine] = field(default_factory=list)
     protection: ProtectionCheck | None = None
     survey: Survey | None = None
     attempted: frozenset[str] | None = None
@@ -83,7 +83,7 @@ class RunOutcome:
         return self.survey_options == ReadOptions(ReadMode.REPORT)
 
     @cached_property
-    def findings_before(self) -> Sequence["Block"]:
+    def findings_before(self) -> Sequence[Block]:
         """The findings in the survey from before the run."""
         if self.survey is None:
             return ()
@@ -175,7 +175,7 @@ def read_and_plan(
     read_options: ReadOptions | None = None,
     deploys: bool = True,
     survey_for: RunOutcome | None = None,
-) -> tuple["Engine", RunContext]:
+) -> tuple[Engine, RunContext]:
     """Read the settings, the cluster and the targets, and plan; also return the engine.
 
     Args:

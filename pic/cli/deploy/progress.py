@@ -40,7 +40,7 @@ class Progress:
     is_brief: bool = False
     _counted: float | None = None
     _count: str = ""
-    _running: Mapping[str, str] = field(default_factory=dict)
+    _running: Mapping[str, str] = frozendict()
     _since: float = 0.0
     _said: set[str] = field(default_factory=set)
 

@@ -38,7 +38,7 @@ def deploy_and_check(
     """
     try:
         code = deploy()
-    except (SettingsError, InterruptedRunError):
+    except SettingsError, InterruptedRunError:
         # Without settings there is nothing to check, and a signal asks pic to stop.
         raise
     except PicError:

@@ -6,7 +6,7 @@ so that existing log filters keep working.
 
 import logging
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from pic.engine.outcome.events import Failure, Outcome, parse_resource_name
 from pic.model.ingress import Ingress, Owner, parse_managed_hosts
@@ -48,7 +48,7 @@ class LogContext:
     ingresses: Sequence[Ingress] = ()
     has_report: bool = True
     only_in_state: Collection[tuple[str, str]] = ()
-    remembered: Mapping[str, RecordEntry] = field(default_factory=dict)
+    remembered: Mapping[str, RecordEntry] = frozendict()
 
 
 def build_start_lines(context: LogContext) -> tuple[LogLine, ...]:

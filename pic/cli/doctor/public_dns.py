@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from urllib.parse import urlsplit
 
 from pic.cluster.proxies import parse_ip
-from pic.core.ip_addresses import format_ip, unmap_ip
+from pic.core.ip_addresses import format_ip
 from pic.core.resolver import Resolver
 from pic.core.text import format_count
 from pic.model.names import is_under
@@ -128,7 +128,7 @@ def _format_with_addresses(name: str, addresses: frozenset[str]) -> str:
 def _is_internal(name: str) -> bool:
     """Say whether a name or an address means something only on this machine or in a cluster."""
     if address := parse_ip(name):
-        return unmap_ip(address).is_loopback
+        return address.is_loopback
     return "." not in name or _is_within(name, _INTERNAL)
 
 

@@ -34,7 +34,7 @@ SEPARATE = (
 SHARE = "give the stacks one pic:registerNamespace, so that none takes a host of another"
 CANNOT_TELL = "pic cannot tell whether each namespace has a stack"
 
-Stacks = Mapping[str, Settings]
+type Stacks = Mapping[str, Settings]
 
 
 def examine(

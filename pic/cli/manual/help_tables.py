@@ -40,7 +40,9 @@ def _format_table(head: Sequence[str], rows: Sequence[Sequence[str]]) -> list[st
     widths = [max(map(len, column)) for column in zip(head, *rows, strict=False)]
     if sum(widths) + 2 * (len(widths) - 1) <= WIDTH:
         lines = (head, ["-" * width for width in widths], *rows)
-        return ["  ".join(map(str.ljust, line, widths)).rstrip() + "\n" for line in lines]
+        return [
+            "  ".join(map(str.ljust, line, widths, strict=False)).rstrip() + "\n" for line in lines
+        ]
     # A single further column needs no label in each paragraph.
     labels = [f"{heading}: " if heading and head[2:] else "" for heading in head[1:]]
     paragraphs = [_format_row_as_paragraph(row, labels) for row in rows]

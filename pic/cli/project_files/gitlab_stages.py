@@ -28,7 +28,7 @@ def _read_stages(root: Path, file: Path, seen: set[Path]) -> list[object]:
     try:
         # This loader takes GitLab's own tags. A header with inputs may come first.
         *_, document = yaml.load_all(text_files.read(file), yaml.BaseLoader)
-    except (OSError, ValueError, yaml.YAMLError):
+    except OSError, ValueError, yaml.YAMLError:
         return []
     if not isinstance(document, dict):
         return []

@@ -26,7 +26,7 @@ WARNING = (
     "pic reads the policies only of Traefik, ingress-nginx and Envoy Gateway.",
 )
 
-Entry = Mapping[str, str]
+type Entry = Mapping[str, str]
 
 
 def offer(transport: Transport, settings: Settings, ask: Ask) -> tuple[list[Entry], list[str]]:

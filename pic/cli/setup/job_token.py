@@ -16,7 +16,7 @@ from pic.core.errors import ClusterError
 from pic.settings.permissions import Permission
 from pic.snapshot.loose import get_str
 
-Pause = Callable[[float], None]
+type Pause = Callable[[float], None]
 # In seconds, and about 25 in all. A controller writes the token, and caches learn of new roles.
 _PAUSES = tuple(0.1 * 2**attempt for attempt in range(8))
 

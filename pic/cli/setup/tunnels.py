@@ -21,7 +21,7 @@ NAME_QUESTION = """The tunnels of namespace {} are {}.
 Which tunnel should a host use by default? """
 
 # The names of the tunnels in each namespace.
-Tunnels = Mapping[str, Sequence[str]]
+type Tunnels = Mapping[str, Sequence[str]]
 
 
 def read(transport: Transport, settings: Settings) -> Tunnels | None:

@@ -2,7 +2,7 @@
 
 import argparse
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 
 from pic.cli.review import reporting
 from pic.cli.views import record_view, status_failures
@@ -56,7 +56,7 @@ class Shown:
     held: Sequence[Held] = ()
     sources: Sequence[SourceAccount] = ()
     asked: Sequence[Json] = ()
-    absent: Mapping[str, str] = field(default_factory=dict)
+    absent: Mapping[str, str] = frozendict()
     unread: Sequence[ReadFailure] = ()
     is_direct: bool = False
     warnings: Sequence[Json] = ()
@@ -64,10 +64,10 @@ class Shown:
     records: Sequence[RecordRow] = ()
     dns_only: Sequence[str] = ()
     doubts: Sequence[str] = ()
-    labels: Mapping[str, str] = field(default_factory=dict)
+    labels: Mapping[str, str] = frozendict()
 
     @classmethod
-    def of(cls, context: RunContext, report: StatusReport) -> "Shown":
+    def of(cls, context: RunContext, report: StatusReport) -> Shown:
         """Return the state of the live hosts, with the plan's account of the other hosts."""
         plan = context.plan
         absent = label_absent_hosts(build_host_views(plan, context.changes))
@@ -109,12 +109,12 @@ class Shown:
         """Whether a pipeline may go on."""
         return not self.failures
 
-    def with_added_age(self, seconds: int) -> "Shown":
+    def with_added_age(self, seconds: int) -> Shown:
         """Return a copy for a later reader, to whom each earlier reading is older still."""
         rows = (replace(row, age=row.age + seconds) if row.age else row for row in self.report.rows)
         return replace(self, report=StatusReport(tuple(rows)))
 
-    def select_hosts(self, namespace: str, access: str) -> "Shown":
+    def select_hosts(self, namespace: str, access: str) -> Shown:
         """Return the part of the status that matches the filters; an empty filter matches all.
 
         Args:

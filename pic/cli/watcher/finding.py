@@ -88,7 +88,7 @@ class FoundStatus:
         where = self.mailbox.namespace
         return f"Run the command in the watcher's pod, with kubectl -n {where} exec"
 
-    def fetch_again(self) -> "FoundStatus":
+    def fetch_again(self) -> FoundStatus:
         """Return the status that the same watcher has published by now."""
         found = read_statuses(self.mailbox.transport, self.mailbox.namespace)
         return next(
@@ -111,7 +111,7 @@ class FoundStatus:
             )
 
 
-def add_flag(flags: "argparse._ActionsContainer") -> None:
+def add_flag(flags: argparse._ActionsContainer) -> None:
     """Add the flag that names the namespace of a watcher."""
     flags.add_argument(
         "--watcher",

@@ -51,7 +51,7 @@ class Batch:
             return bindings.adopting
         return bindings.replacing if declaration.creates_first else bindings.usual
 
-    def select_by_name(self, has: Callable[[str], bool]) -> "Batch":
+    def select_by_name(self, has: Callable[[str], bool]) -> Batch:
         """Return a batch of the resources with a name that fulfils a condition."""
         selected = [
             declaration for declaration in self.declarations.resources if has(declaration.name)

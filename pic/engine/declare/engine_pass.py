@@ -34,12 +34,12 @@ class EnginePass:
     scope: Scope | None = None
 
     @classmethod
-    def for_deployment(cls, final: FinalPlan) -> "EnginePass":
+    def for_deployment(cls, final: FinalPlan) -> EnginePass:
         """Return the pass that declares a whole final plan."""
         return cls(final.context, final.state, final)
 
     @classmethod
-    def for_preview(cls, final: FinalPlan) -> "EnginePass":
+    def for_preview(cls, final: FinalPlan) -> EnginePass:
         """Return the pass that previews the requested plan, even if the guard refuses it."""
         return cls(final.requested, final.state)
 

@@ -36,7 +36,7 @@ def start_polling_deletions(
     def start_poll() -> None:
         loop.run_in_executor(None, poll_deletions, transport, queue).add_done_callback(finish_poll)
 
-    def finish_poll(polled: "asyncio.Future[list[str]]") -> None:
+    def finish_poll(polled: asyncio.Future[list[str]]) -> None:
         if not polled.cancelled():
             for message in polled.result():
                 tell(message)

@@ -11,7 +11,6 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from functools import partial
 from operator import itemgetter
-from typing import TypeVar
 
 from pulumi import (
     ResourceHook,
@@ -36,8 +35,7 @@ DEADLINE_SECONDS = 30.0
 WORKERS = 8
 # How many namespaces a message names.
 NAMED = 5
-T = TypeVar("T")
-Callback = Callable[[ResourceHookArgs], Awaitable[None]]
+type Callback = Callable[[ResourceHookArgs], Awaitable[None]]
 # The suffixes of the names of hooks. The registry has each target's prefix.
 AFTER_CREATE = "after-create"
 AFTER_UPDATE = "after-update"
@@ -191,7 +189,7 @@ class Hooks:
                     partial(events.post, context.transport, owner, Level.NORMAL, reason, message)
                 )
 
-    async def _run_in_thread(self, job: Callable[[], T]) -> T:
+    async def _run_in_thread[T](self, job: Callable[[], T]) -> T:
         loop = asyncio.get_running_loop()
         return await asyncio.wait_for(loop.run_in_executor(self._workers, job), self._deadline)
 

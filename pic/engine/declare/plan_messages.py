@@ -19,7 +19,7 @@ from pic.run import stack_config
 from pic.run.run_context import RunContext
 from pic.settings.stack_file import PROJECT
 
-Message = tuple[Level, str]
+type Message = tuple[Level, str]
 
 
 @dataclass(frozen=True, slots=True)

@@ -36,7 +36,7 @@ def _has_signature(name: str, arguments: Sequence[str]) -> bool:
     try:
         function = resolve_name(f"{_RUNTIME}.{name}")
         bound = inspect.signature(function).bind(*arguments).arguments
-    except (ImportError, AttributeError, TypeError, ValueError):
+    except ImportError, AttributeError, TypeError, ValueError:
         return False
     is_awaited = inspect.iscoroutinefunction(function)
     return [*bound] == [*arguments] and is_awaited == (name in _AWAITED)
@@ -45,5 +45,5 @@ def _has_signature(name: str, arguments: Sequence[str]) -> bool:
 def _has_fields(name: str, fields: Sequence[str]) -> bool:
     try:
         return {*fields} <= {*resolve_name(f"{_RUNTIME}.{name}").DESCRIPTOR.fields_by_name}
-    except (ImportError, AttributeError):
+    except ImportError, AttributeError:
         return False

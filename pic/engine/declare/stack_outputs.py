@@ -17,7 +17,7 @@ from pic.run import fingerprint
 from pic.run.run_context import RunContext
 from pic.targets.base import register
 
-Export = Callable[[Mapping[str, object]], None]
+type Export = Callable[[Mapping[str, object]], None]
 
 DIGEST = state_memory.DIGEST
 _COUNT = "resources"

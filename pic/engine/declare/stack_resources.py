@@ -9,7 +9,6 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
-from types import MappingProxyType
 
 import pulumi
 
@@ -177,7 +176,7 @@ def declare(
     engine_pass: EnginePass,
     hooks: Hooks,
     checks: Checks = NO_CHECKS,
-    shown: Mapping[str, object] = MappingProxyType({}),
+    shown: Mapping[str, object] = frozendict(),
 ) -> None:
     """Declare a plan if the guard agrees.
 

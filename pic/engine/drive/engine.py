@@ -13,7 +13,7 @@ from pic.engine.outcome.events import Outcome
 # A pattern, since the engine refuses a plain URN that it does not know.
 NO_RESOURCE = "urn:pulumi:*::*::pic:index:Nothing::*"
 
-Program = Callable[[], None]
+type Program = Callable[[], None]
 
 
 class Engine(Stack):

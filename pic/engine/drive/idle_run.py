@@ -14,7 +14,7 @@ from pic.planning.guard import refusals as guard
 from pic.run import write_record
 from pic.run.run_context import RunContext
 
-Tell = Callable[[str], None]
+type Tell = Callable[[str], None]
 
 
 def finish_if_idle(stack: Stack, context: RunContext, tell: Tell) -> DeployResult | None:

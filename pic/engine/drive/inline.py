@@ -46,7 +46,7 @@ class InlineProgram:
             self.error = error
             raise engine_log.make_error(str(error)) from error
 
-    def run(self, operation: Callable[["InlineProgram"], Outcome]) -> Outcome:
+    def run(self, operation: Callable[[InlineProgram], Outcome]) -> Outcome:
         """Let the engine run the program, and raise the error of the body rather than the engine's.
 
         Raises:

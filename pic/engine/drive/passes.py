@@ -35,7 +35,7 @@ from pic.targets.base.interface import Declarations
 if TYPE_CHECKING:
     from pic.engine.drive.inline import InlineProgram
 
-Tell = Callable[[str], None]
+type Tell = Callable[[str], None]
 
 
 @dataclass
@@ -200,14 +200,14 @@ def run_and_collect_result(
     return DeployResult(changes, done, context.unread_targets, error, deferred)
 
 
-def make_deployment_program(engine_pass: EnginePass) -> "InlineProgram":
+def make_deployment_program(engine_pass: EnginePass) -> InlineProgram:
     """Return the program that declares the plan of a pass."""
     from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
 
     return inline.make_deployment_program(engine_pass)
 
 
-def make_deletion_program(context: RunContext, kept: Declarations | None = None) -> "InlineProgram":
+def make_deletion_program(context: RunContext, kept: Declarations | None = None) -> InlineProgram:
     """Return the program that lets the engine delete everything but `kept`."""
     from pic.engine.drive import inline  # noqa: PLC0415 - as above
 

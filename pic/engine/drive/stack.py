@@ -41,7 +41,7 @@ _FAILURE = re.compile(r"^(?:error|panic): (?!\w+ cancell?ed$)(.*)", re.MULTILINE
 # The exit codes of a supervisor whose CLI has died of a signal, or that has died itself.
 _KILLED = {code for number in signal.Signals for code in (128 + number, -number)}
 # The outputs of a stack, which are None if the backend has no such stack, and its obstacles.
-_Summary = tuple[Raw | None, Obstacles]
+type _Summary = tuple[Raw | None, Obstacles]
 
 
 @dataclass
@@ -74,7 +74,7 @@ class Stack:
     message: str = ""
     hosts: int = 0
     contexts: frozenset[str] = frozenset()
-    _prefetched: "Future[_Summary] | None" = None
+    _prefetched: Future[_Summary] | None = None
 
     def prefetch_outputs(self) -> None:
         """Start to read the stack's outputs in the background."""
@@ -157,7 +157,7 @@ class Stack:
         return checkpoint.read(self.backend, self.stack, self.environment) or b""
 
     @cached_property
-    def version(self) -> "Future[str]":
+    def version(self) -> Future[str]:
         """The version of the CLI, which is asked in the background from the first use on."""
         return ThreadPoolExecutor(1).submit(lambda: str(self.command.version))
 
@@ -236,7 +236,7 @@ class Stack:
             self.check_passphrase_and_damage(result.stderr)
         return result
 
-    def make_lock_judge(self) -> "Judge":
+    def make_lock_judge(self) -> Judge:
         """Return a judge that decides which locks of the stack are dead now."""
         before = datetime.now(UTC) - self.steal_after if self.steal_after else None
         return locks.Judge(run_records.read(self.runtime_folder, self.key), before)

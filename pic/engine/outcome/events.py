@@ -74,7 +74,7 @@ class Failure:
     retry_after: int | None = None
 
     @classmethod
-    def from_engine(cls, host: str, errors: Iterable[str], target: str = "pangolin") -> "Failure":
+    def from_engine(cls, host: str, errors: Iterable[str], target: str = "pangolin") -> Failure:
         """Return the failure of a resource from the errors that the engine has reported for it."""
         unpacked = [envelope.unpack(error) for error in errors]
         message = "\n".join(error_text for error_text, _ in unpacked) or "the engine gave no reason"
@@ -285,7 +285,7 @@ class Outcome:
         """Return every resource for which a step has begun."""
         return {urn for urns in self.steps.values() for urn in urns}
 
-    def select_resources(self, urns: Container[str]) -> "Outcome":
+    def select_resources(self, urns: Container[str]) -> Outcome:
         """Return the steps and failures of some resources."""
         return Outcome(
             steps={op: [urn for urn in begun if urn in urns] for op, begun in self.steps.items()},
@@ -293,7 +293,7 @@ class Outcome:
             errors={urn: messages for urn, messages in self.errors.items() if urn in urns},
         )
 
-    def merge_earlier(self, earlier: "Outcome") -> "Outcome":
+    def merge_earlier(self, earlier: Outcome) -> Outcome:
         """Return this outcome together with that of an earlier pass of the same run.
 
         An operation on a resource, a failure or a message that both passes report counts once.
@@ -408,7 +408,7 @@ class DeployResult:
 
     changes: Changes
     outcome: Outcome | None = None
-    unread_targets: Mapping[str, TargetError] = field(default_factory=dict)
+    unread_targets: Mapping[str, TargetError] = frozendict()
     error: PicError | None = None
     deferred: tuple[Failure, ...] = ()
     full_at: str = ""

@@ -124,7 +124,7 @@ def _add_deployments(
                 else _list_earlier_exposures(after)
             )
             absent = _find_absent_hosts(after)
-        except (ValueError, zlib.error):
+        except ValueError, zlib.error:
             unread.append(names)
             reading.older += before is None
             is_after_gap = before is not None
@@ -250,7 +250,7 @@ def _format_time(seconds: object) -> str:
         return ""
     try:
         return datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-    except (ValueError, OverflowError, OSError):
+    except ValueError, OverflowError, OSError:
         return ""
 
 

@@ -38,7 +38,7 @@ def _unpack_copy(outputs: Raw) -> list[Raw]:
     try:
         listed = json.loads(zlib.decompress(base64.b64decode(as_str(outputs.get(OUTPUT)))))
         return [as_map(config_map, OUTPUT) for config_map in as_list(listed, OUTPUT)]
-    except (ValueError, zlib.error, MalformedError):
+    except ValueError, zlib.error, MalformedError:
         return []
 
 

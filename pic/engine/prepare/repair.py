@@ -7,7 +7,6 @@ functions find both by comparing the state with the snapshot.
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from types import MappingProxyType
 from typing import Any
 
 from pic.backend.state import StackState, StateResource
@@ -89,7 +88,7 @@ def find_stale_urns(
     state: StackState,
     *,
     owner_references: bool,
-    declared: Mapping[str, Raw] = MappingProxyType({}),
+    declared: Mapping[str, Raw] = frozendict(),
 ) -> tuple[str, ...]:
     """Return the URNs that the engine must refresh before it can repair them.
 
@@ -197,7 +196,7 @@ class Untracked:
     records: tuple[Record, ...] = ()
 
     @classmethod
-    def from_changes(cls, changes: Changes, state: StackState, settings: Settings) -> "Untracked":
+    def from_changes(cls, changes: Changes, state: StackState, settings: Settings) -> Untracked:
         """Return the untracked hosts and records among the removals of a run."""
         # With `pic:piholeApi: dns-local` a record has no marker. Only the state says that it is
         # ours, so no record is untracked.

@@ -77,7 +77,7 @@ class AccessRule:
         return str(self)
 
     @property
-    def behind_login(self) -> "AccessRule":
+    def behind_login(self) -> AccessRule:
         """The same rule, except that the visitors whom it allows have to log in."""
         return replace(self, action=PASS) if self.action == ALLOW else self
 
@@ -132,7 +132,7 @@ class AccessRule:
             return self.value in COUNTRIES
         return not (self.match in ("ip", "cidr") and "%" in self.value)
 
-    def covers(self, other: "AccessRule") -> bool:
+    def covers(self, other: AccessRule) -> bool:
         """Say whether this rule surely fits every request that `other` fits. Actions are ignored.
 
         `path /share/*` covers `path /share/docs`, and `cidr 10.0.0.0/8` covers `ip 10.1.2.3`.
@@ -244,7 +244,7 @@ class Access:
         )
 
     @property
-    def in_force(self) -> "Access":
+    def in_force(self) -> Access:
         """The parts that are in force: a copy without the empty ones."""
         if self is NO_ACCESS:
             return self
@@ -252,13 +252,13 @@ class Access:
             self, {part: None for part, value in _collect_parts(self).items() if not value}
         )
 
-    def with_both_member_lists(self) -> "Access":
+    def with_both_member_lists(self) -> Access:
         """Return a copy that sets both roles and users, if it sets either. They are one list."""
         if (self.roles is None) == (self.users is None):
             return self
         return replace(self, roles=self.roles or (), users=self.users or ())
 
-    def with_cleared_parts(self, before: "Access") -> "Access":
+    def with_cleared_parts(self, before: Access) -> Access:
         """Return a copy with an empty value for each part that only `before` sets.
 
         If `before` has roles and this access does not mention any, the copy has `roles=()`. So pic
@@ -274,11 +274,11 @@ class Access:
         }
         return _with_parts(self, emptied)
 
-    def with_defaults(self, before: "Access") -> "Access":
+    def with_defaults(self, before: Access) -> Access:
         """Return a copy whose unset parts are filled from `before`."""
         return _with_parts(before, _collect_parts(self))
 
-    def without_parts_of(self, other: "Access") -> "Access":
+    def without_parts_of(self, other: Access) -> Access:
         """Return a copy in which each part that `other` sets is unset."""
         return _with_parts(self, dict.fromkeys(_collect_parts(other)))
 

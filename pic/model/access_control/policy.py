@@ -121,7 +121,7 @@ class AccessPolicy:
     certificate: bool = False
     shared: int = 0
     managed: frozenset[Part] = frozenset()
-    unknown: Mapping[Part, str] = field(default_factory=dict)
+    unknown: Mapping[Part, str] = frozendict()
     remembered: frozenset[Part] = frozenset()
     unlistable: frozenset[Part] = field(default=frozenset(), compare=False)
     was_read_without_login: bool = field(default=False, compare=False)
@@ -191,12 +191,12 @@ class AccessPolicy:
         """Say whether a part is neither remembered nor unknown."""
         return part not in self.remembered and part not in self.unknown
 
-    def with_unknown_parts(self, reasons: Mapping[Part, str]) -> "AccessPolicy":
+    def with_unknown_parts(self, reasons: Mapping[Part, str]) -> AccessPolicy:
         """Return a copy in which some parts are unknown, each with why pic failed to read it."""
         remembered = self.remembered.difference(reasons)
         return replace(self, unknown={**self.unknown, **reasons}, remembered=remembered)
 
-    def with_parts_from(self, other: "AccessPolicy", parts: Iterable[Part]) -> "AccessPolicy":
+    def with_parts_from(self, other: AccessPolicy, parts: Iterable[Part]) -> AccessPolicy:
         """Return a copy that takes some parts from `other`.
 
         Each part brings along its value, and whether it is managed, unknown or remembered.
@@ -209,12 +209,12 @@ class AccessPolicy:
         remembered = (self.remembered - taken) | (other.remembered & taken)
         return replace(self, **values, managed=managed, unknown=unknown, remembered=remembered)
 
-    def with_part(self, part: Part, value: object) -> "AccessPolicy":
+    def with_part(self, part: Part, value: object) -> AccessPolicy:
         """Return a copy in which a part has a value, and is managed by pic."""
         values: dict[str, Any] = {part.value: value}
         return self.with_parts_from(AccessPolicy(**values, managed=frozenset({part})), [part])
 
-    def with_unmanaged_from(self, found: "AccessPolicy") -> "AccessPolicy":
+    def with_unmanaged_from(self, found: AccessPolicy) -> AccessPolicy:
         """Return the policy in force after pic writes this one to a resource that has `found`.
 
         The managed parts come from this policy, and all others from `found`.

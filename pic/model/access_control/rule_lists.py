@@ -14,7 +14,7 @@ from itertools import combinations, takewhile
 from pic.model.access_control.access import ALLOW, DENY, OPENNESS, PASS, AccessRule
 from pic.model.access_control.rule_values import strip_punctuation
 
-Rules = tuple[AccessRule, ...]
+type Rules = tuple[AccessRule, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +39,7 @@ class RuleMoved:
     overtaken: str
 
 
-RuleEdit = RuleAdded | RuleRemoved | RuleMoved
+type RuleEdit = RuleAdded | RuleRemoved | RuleMoved
 
 
 def drop_corrected_rules(old: Rules, new: Rules) -> Rules:

@@ -1,7 +1,7 @@
 """Describes a Secret with a password, a PIN or a basic login, but never holds its value."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import NamedTuple
 
 # Only a Secret with this label and the value `true` is pic's to read.
@@ -26,9 +26,9 @@ class Secret:
     uid: str = ""
     version: str = ""
     problem: str = ""
-    flaws: Mapping[str, str] = field(default_factory=dict)
+    flaws: Mapping[str, str] = frozendict()
     is_forbidden: bool = False
-    warnings: Mapping[str, str] = field(default_factory=dict)
+    warnings: Mapping[str, str] = frozendict()
 
     def get_obstacle(self, credential: str) -> str:
         """Return why it cannot serve a credential, with the remedy; empty if it may."""
@@ -63,7 +63,7 @@ class Stamp(NamedTuple):
         return f"Secret {self.secret}"
 
     @classmethod
-    def of(cls, text: str) -> "Stamp":
+    def of(cls, text: str) -> Stamp:
         """Parse a stamp as `str` writes it: `NAMESPACE/NAME`, and then uid and version if known."""
         secret, *uid_and_version = text.split(" ")
         namespace, _, name = secret.partition("/")

@@ -217,7 +217,7 @@ class Statuses:
         """
         return any(entry.gateway == str(gateway.source.about) for entry in self._settings.gateways)
 
-    def _find_attachments(self, source: Ingress) -> Sequence["Attachment"]:
+    def _find_attachments(self, source: Ingress) -> Sequence[Attachment]:
         """Return the listeners to which a route is attached, or raise a `NoAddressError`."""
         route = source.route
         if route is None:
@@ -243,7 +243,7 @@ class Statuses:
         return frozenset((parent.kind, parent.namespace, parent.name) for parent in gateways)
 
     @cached_property
-    def _parents(self) -> "Parents":
+    def _parents(self) -> Parents:
         """The lookup that attaches routes to listeners, over all Gateways (`*/*`)."""
         # Only a stack with routes loads the code for the Gateway API.
         from pic.planning.hosts.gateway.attachment import Parents  # noqa: PLC0415

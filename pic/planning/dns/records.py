@@ -131,7 +131,7 @@ def _decide_differing_record(others: Sequence[LiveRecord], mode: TakeOver) -> tu
     return Reason.RECORD_CONFLICT, effect
 
 
-HostFamily = tuple[str, Family]
+type HostFamily = tuple[str, Family]
 
 
 def plan_records(

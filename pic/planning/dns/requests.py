@@ -39,7 +39,7 @@ NAMES = ("register", "hosts", "target-ip", "managed-hosts")
 KEPT = "existing records stay unchanged, and new records are not created"
 
 _LOOK_ALIKES = LookAlikes(PREFIX, NAMES, ("pi.hole", "pihole.ingress.k8s.io"))
-_Address = ipaddress.IPv4Address | ipaddress.IPv6Address
+type _Address = ipaddress.IPv4Address | ipaddress.IPv6Address
 _HOSTS_AND_TARGET_IP = frozenset({"hosts", "target-ip"})
 
 # Other names for the address and for the hosts, as `simplify_name` returns them.
@@ -205,7 +205,7 @@ class DnsRequest:
         """
         return self.status.listed if self.status else self.addresses
 
-    def with_preferred_addresses(self, preferred: Collection[str]) -> "DnsRequest":
+    def with_preferred_addresses(self, preferred: Collection[str]) -> DnsRequest:
         """Return the request with the `preferred` addresses, as far as its proxy has them.
 
         Each address is replaced by a preferred one of its family (IPv4 or IPv6) that the proxy's

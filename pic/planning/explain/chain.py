@@ -61,7 +61,7 @@ class Chains:
         }
 
     @cached_property
-    def _routes(self) -> "ProxyRoutes":
+    def _routes(self) -> ProxyRoutes:
         """The routes of the ingress controllers and Gateways in the snapshot."""
         return ProxyRoutes(self._snapshot)
 

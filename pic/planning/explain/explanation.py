@@ -4,7 +4,7 @@ It reads the log of the plan and decides nothing itself.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import KW_ONLY, dataclass, field, replace
+from dataclasses import KW_ONLY, dataclass, replace
 from functools import cached_property
 from itertools import chain
 
@@ -141,7 +141,7 @@ class Explanation(HostOrPort):
     now: str = ""
     namespaces: tuple[str, ...] = ()
     kind: HostKind = OF_OPERATOR
-    virtual_host: "VirtualHost | None" = None
+    virtual_host: VirtualHost | None = None
     is_pangolin_unread: bool = False
     unserved_dns_sources: tuple[Ref, ...] = ()
     unoffered: frozenset[str] = frozenset()
@@ -189,7 +189,7 @@ class Explainer:
     changes: Changes
     log: FullDecisionLog
     register: Mapping[str, HostEntry]
-    record_errors: Mapping[Key, str] = field(default_factory=dict)
+    record_errors: Mapping[Key, str] = frozendict()
     unoffered: frozenset[str] = frozenset()
     is_run_refused: bool = False
 
@@ -209,7 +209,7 @@ class Explainer:
         return find_deployed_blocks(self.plan, self.snapshot.live)
 
     @cached_property
-    def _virtual_hosts(self) -> "VirtualHosts":
+    def _virtual_hosts(self) -> VirtualHosts:
         """Tells which routes an ingress controller or a Gateway serves for a host."""
         return VirtualHosts(self.snapshot, self.settings)
 

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import islice
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from pic.model.ingress import Ingress, Key
 from pic.model.names import SERVICE, normalise_or_keep
@@ -15,8 +15,6 @@ from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.classification import Action, HostChange, classify_changes
 from pic.planning.notice_log import MOST_PORTS
-
-T = TypeVar("T")
 
 
 class PlannedAction(NamedTuple):
@@ -159,7 +157,7 @@ def _list_record_facts(plan: Plan, changes: Changes) -> Iterator[tuple[str, Reco
         yield removed.host, RecordFact(removed.key[1], removed.ip, change=REMOVED)
 
 
-def group_by_host(pairs: Iterable[tuple[str, T]]) -> Mapping[str, Sequence[T]]:
+def group_by_host[T](pairs: Iterable[tuple[str, T]]) -> Mapping[str, Sequence[T]]:
     """Return the values of (host, value) pairs as one list for each host."""
     groups: dict[str, list[T]] = defaultdict(list)
     for host, value in pairs:

@@ -28,7 +28,7 @@ class Step:
 
 
 # A chain is the list of these for one host, in the order in which a request passes the links.
-LinkResult = Step | HostProblem
+type LinkResult = Step | HostProblem
 
 
 def make_suspect_step(link: Link, message: str, advice: str = "") -> Step:

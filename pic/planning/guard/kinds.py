@@ -329,7 +329,7 @@ class ResourceTakeOver(_Change):
     dropped: frozenset[RoutedPath]
     is_read: bool
     may_be_same: bool
-    included: "Sequence[GuardedChange]"
+    included: Sequence[GuardedChange]
 
 
 # A host or a DNS record is removed. A `cause` says why no source asks for it any more.
@@ -440,7 +440,7 @@ class PrivateReplacement(_ClosingDeletion):
         included: The host's other changes, which the same approval covers.
     """
 
-    included: "Sequence[GuardedChange]"
+    included: Sequence[GuardedChange]
 
 
 # Pangolin may send all requests for a host to a proxy, which is an ingress controller or a Gateway.
@@ -505,7 +505,7 @@ class ExposedRoutes(_Change):
 
     verdict = Verdict.SHARED
     subject: HostSubject
-    unapproved: "Unapproved"
+    unapproved: Unapproved
     exposed_by: ExposedBy
     second_name: LostLoginOrBlock | None = None
 

@@ -30,7 +30,7 @@ from pic.planning.ownership.next_register import RegisterBuilder
 from pic.planning.ownership.plan_request import PlanRequest
 
 # A new entry, and the old one that stays if the new one does not fit.
-EntryChange = tuple[AnyEntry, AnyEntry | None]
+type EntryChange = tuple[AnyEntry, AnyEntry | None]
 # In bytes. Only namespaces with a small share of a bucket may fill it beyond SOFT_LIMIT.
 _HARD_LIMIT = 1_000_000
 _SMALL_SHARE_BYTES = 32_000

@@ -342,4 +342,4 @@ class RecordSubject:
         return None
 
 
-Subject = HostSubject | RecordSubject
+type Subject = HostSubject | RecordSubject

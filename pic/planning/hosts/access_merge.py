@@ -9,7 +9,7 @@ that pic passes through, the oldest source decides.
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import takewhile
-from typing import Any, TypeVar
+from typing import Any
 
 from pic.model.access_control.access import CREDENTIALS, DENY, NO_ACCESS, Access, AccessRule
 from pic.model.access_control.meant_rules import select_written_rules, with_meant_rules
@@ -28,8 +28,6 @@ from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PASSING, VISIBILITY
-
-T = TypeVar("T")
 
 # The outcome where Ingresses disagree on a part of `Access`.
 
@@ -216,7 +214,7 @@ def has_rule_conflict(claims: Sequence[Claim]) -> bool:
     return refuses_everyone(_merge_claim_rules(claims) or ())
 
 
-def _find_first_value(values: Iterable[T | None]) -> T | None:
+def _find_first_value[T](values: Iterable[T | None]) -> T | None:
     """Return the first value that is not None."""
     return next((value for value in values if value is not None), None)
 

@@ -274,7 +274,7 @@ class ClaimedHost(HostOrPort):
 
     def with_refused_claims(
         self, losers: Iterable[Claim], message: str, advice: Mapping[str, ConflictAdvice] = {}
-    ) -> "ClaimedHost":
+    ) -> ClaimedHost:
         """Return the host without some claims, which are refused because it has another owner.
 
         Args:
@@ -291,7 +291,7 @@ class ClaimedHost(HostOrPort):
         claims = tuple(claim for claim in self.claims if id(claim) not in refused)
         return replace(self, claims=claims, refused=(*self.refused, *refused.values()))
 
-    def with_error(self, problem: Problem, notices: NoticeLog) -> "ClaimedHost":
+    def with_error(self, problem: Problem, notices: NoticeLog) -> ClaimedHost:
         """Return the host with `problem` on each claim without an error, and warn its source."""
         problem = replace(problem, host=self.host)
         for claim in self.claims:
@@ -322,11 +322,11 @@ class MergedHost:
     protection_request: ProtectionRequest | None = None
     list_block: Notice | None = None
 
-    def with_obstacle(self, problem: Problem, resource: Resource | None) -> "MergedHost":
+    def with_obstacle(self, problem: Problem, resource: Resource | None) -> MergedHost:
         """Return the host with one more obstacle, and with the resource that it gets instead."""
         return replace(self, resource=resource, obstacles=(*self.obstacles, problem))
 
-    def with_unsure_signs(self, signs: Iterable[Stop]) -> "MergedHost":
+    def with_unsure_signs(self, signs: Iterable[Stop]) -> MergedHost:
         """Return a live host with more signs of a protection that pic does not apply."""
         if self.requested is None:
             return self

@@ -20,7 +20,6 @@ from pic.model.register import (
 from pic.planning.ownership import bucket_size
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.other_stacks import Entry
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -98,7 +97,9 @@ class Buckets:
         )
         return needed | {entry.host: entry for entry in memories}
 
-    def _without_expired(self, entries: Mapping[str, Entry]) -> dict[str, Entry]:
+    def _without_expired[Entry: (HostEntry, RecordEntry)](
+        self, entries: Mapping[str, Entry]
+    ) -> dict[str, Entry]:
         """Return the entries that must stay: present, needed, lately removed or approved."""
         memory = self.memory
         return {
@@ -120,7 +121,9 @@ class Buckets:
         return isinstance(entry, HostEntry) and other is not None and other.is_foreign
 
 
-def _group_by_bucket(entries: Mapping[str, Entry]) -> dict[str, dict[str, Entry]]:
+def _group_by_bucket[Entry: (HostEntry, RecordEntry)](
+    entries: Mapping[str, Entry],
+) -> dict[str, dict[str, Entry]]:
     """Return entries grouped by the digit of their bucket."""
     buckets: dict[str, dict[str, Entry]] = {digit: {} for digit in BUCKETS}
     for name, entry in entries.items():

@@ -29,7 +29,7 @@ from pic.planning.sources import annotations
 SSO = "sso"
 BLOCK = "block-access"
 # Why sources do not get a host, by the key of the source and then by host.
-Refusals = Mapping[Key, Mapping[str, Stop]]
+type Refusals = Mapping[Key, Mapping[str, Stop]]
 
 
 def explain_host_removals(

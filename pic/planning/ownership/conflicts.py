@@ -13,12 +13,11 @@ approval.
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Generic
 
-from pic.model.register import RecordEntry, parse_time
+from pic.model.register import HostEntry, RecordEntry, parse_time
 from pic.model.resources import LiveRecord
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.other_stacks import Entry, OtherStackEntry, has_lost_conflict
+from pic.planning.ownership.other_stacks import OtherStackEntry, has_lost_conflict
 
 
 class Resolution(StrEnum):
@@ -30,7 +29,7 @@ class Resolution(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Conflict(Generic[Entry]):
+class Conflict[Entry: (HostEntry, RecordEntry)]:
     """A host or a DNS record that this stack and another stack have both created."""
 
     own: Entry
@@ -43,17 +42,21 @@ class Conflict(Generic[Entry]):
         return self.resolution is Resolution.LOST
 
 
-def find_holder(others: Iterable[OtherStackEntry[Entry]]) -> OtherStackEntry[Entry] | None:
+def find_holder[Entry: (HostEntry, RecordEntry)](
+    others: Iterable[OtherStackEntry[Entry]],
+) -> OtherStackEntry[Entry] | None:
     """Return the first entry of another stack that has not removed the name; else None."""
     return next((other for other in others if not other.entry.gone), None)
 
 
-def was_first(own: Entry | None, other: OtherStackEntry[Entry], memory: Memory) -> bool:
+def was_first[Entry: (HostEntry, RecordEntry)](
+    own: Entry | None, other: OtherStackEntry[Entry], memory: Memory
+) -> bool:
     """Say whether this stack still has a host or record, and registered it before the other."""
     return bool(own and not own.gone and not other.precedes(own, memory.ownership.stack))
 
 
-def find_current_conflict(
+def find_current_conflict[Entry: (HostEntry, RecordEntry)](
     own: Entry | None,
     others: Iterable[OtherStackEntry[Entry]],
     memory: Memory,
@@ -82,7 +85,7 @@ def find_current_conflict(
     return Conflict(own, other, Resolution.LOST if is_lost else Resolution.WON)
 
 
-def find_recent_conflict(
+def find_recent_conflict[Entry: (HostEntry, RecordEntry)](
     own: Entry, others: Iterable[OtherStackEntry[Entry]], memory: Memory
 ) -> Conflict[Entry] | None:
     """Return a conflict that ended lately, when the other stack removed its copy; else None.
@@ -95,7 +98,7 @@ def find_recent_conflict(
     return Conflict(own, other, Resolution.OVER) if other else None
 
 
-def _was_in_conflict(removed: Entry, own: Entry) -> bool:
+def _was_in_conflict[Entry: (HostEntry, RecordEntry)](removed: Entry, own: Entry) -> bool:
     """Say whether the removed entry of another stack was in conflict with this stack's entry.
 
     It was if both entries existed at the same time, and either the other stack noted that it lost,

@@ -10,7 +10,6 @@ from operator import attrgetter
 
 from pic.model.decisions import GuardDecision
 from pic.model.register import AnyEntry, HostEntry, RecordEntry
-from pic.planning.ownership.other_stacks import Entry
 
 # A change of these fields does not raise an entry's serial, so it voids no digest. They are what
 # pic has observed, or notes for later runs.
@@ -55,7 +54,9 @@ _CONTENT_GETTERS = {
 }
 
 
-def with_version(new: Entry, old: Entry | None, decision: GuardDecision, now: str) -> Entry:
+def with_version[Entry: (HostEntry, RecordEntry)](
+    new: Entry, old: Entry | None, decision: GuardDecision, now: str
+) -> Entry:
     """Return a new entry with the time and the serial that follow from the old one."""
     if decision.uses_digest:
         dated = _with_time_and_serial(new, old, now)
@@ -65,7 +66,9 @@ def with_version(new: Entry, old: Entry | None, decision: GuardDecision, now: st
     return _with_time_and_serial(new, old, now)
 
 
-def _with_time_and_serial(new: Entry, old: Entry | None, now: str) -> Entry:
+def _with_time_and_serial[Entry: (HostEntry, RecordEntry)](
+    new: Entry, old: Entry | None, now: str
+) -> Entry:
     """Restart the time if the namespace changes, and raise the serial if the content does."""
     if old is None or old.namespace != new.namespace:
         serial = old.serial + 1 if old else 1

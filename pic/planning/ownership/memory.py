@@ -16,7 +16,7 @@ writes, names the hosts whose last write is unconfirmed.
 """
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
 from pic.model import names
@@ -41,7 +41,6 @@ from pic.model.resources import LiveResource
 from pic.model.writes import NO_WRITES, Writes, parse_access_to_clear
 from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.other_stacks import (
-    Entry,
     OtherStackEntry,
     OtherStacks,
     has_lost_conflict,
@@ -99,16 +98,16 @@ class Memory:
     register: Register = NO_REGISTER
     stored: Register = NO_REGISTER
     strict: bool = False
-    hosts: Mapping[Key, str] = field(default_factory=dict)
+    hosts: Mapping[Key, str] = frozendict()
     earlier_keys: frozenset[Key] | None = None
     now: str = ""
     other_stacks: OtherStacks | None = None
     writes: Writes = NO_WRITES
     carried: Register = NO_REGISTER
-    follow_ups: Mapping[str, FollowUp] = field(default_factory=dict)
-    new_names: Mapping[str, str] = field(default_factory=dict)
+    follow_ups: Mapping[str, FollowUp] = frozendict()
+    new_names: Mapping[str, str] = frozendict()
 
-    def follow_renames(self, new_names: Mapping[str, str]) -> "Memory":
+    def follow_renames(self, new_names: Mapping[str, str]) -> Memory:
         """Return a memory in which each new name has the history of its old name.
 
         Say that someone renames wiki.example.com to docs.example.com in Pangolin's dashboard. The
@@ -280,7 +279,7 @@ class Memory:
             self.register.hosts.get(host), self.list_other_stack_entries(host)
         )
 
-    def _find_last_other_owner(
+    def _find_last_other_owner[Entry: (HostEntry, RecordEntry)](
         self, own: Entry | None, others: Iterable[OtherStackEntry[Entry]]
     ) -> OtherStackEntry[Entry] | None:
         """Return the entry of the other stack that has a host or record, or had it last.
@@ -330,7 +329,7 @@ class Memory:
             other for other in found if not (would_see(other) and _is_stale_copy(own, other.entry))
         ]
 
-    def copy_for_next_register(self, kept: Iterable[str], lost: Iterable[str]) -> "Memory":
+    def copy_for_next_register(self, kept: Iterable[str], lost: Iterable[str]) -> Memory:
         """Return a copy of this memory, prepared as the start of the next register.
 
         Args:

@@ -17,6 +17,7 @@ from pic.model.access_control.widening import find_widenings_to_approve, restric
 from pic.model.marks import FlagMark
 from pic.model.register import (
     HostEntry,
+    RecordEntry,
     Register,
     RegisterStatus,
     choose_bucket,
@@ -31,7 +32,7 @@ from pic.planning.ownership.later_format import check_format
 from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.member_ids import MemberIndex
 from pic.planning.ownership.memory import NO_REGISTER, Memory
-from pic.planning.ownership.other_stacks import Entry, find_other_stacks
+from pic.planning.ownership.other_stacks import find_other_stacks
 from pic.planning.ownership.owner_kinds import USABLE, OwnerKind, Ownership
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings
@@ -135,7 +136,9 @@ def _with_awaited_entries(register: Register, snapshot: Snapshot) -> Register:
     if not restored_buckets:
         return register
 
-    def with_awaited_flags(entries: Mapping[str, Entry]) -> dict[str, Entry]:
+    def with_awaited_flags[Entry: (HostEntry, RecordEntry)](
+        entries: Mapping[str, Entry],
+    ) -> dict[str, Entry]:
         """Return the entries, with `AWAITED` on each entry in a bucket from another cluster."""
         return {
             name: _with_awaited_flag(entry)
@@ -151,7 +154,7 @@ def _with_awaited_entries(register: Register, snapshot: Snapshot) -> Register:
     )
 
 
-def _with_awaited_flag(entry: Entry) -> Entry:
+def _with_awaited_flag[Entry: (HostEntry, RecordEntry)](entry: Entry) -> Entry:
     """Return an entry with the flag `AWAITED`, which says that its source may still arrive.
 
     An entry with `INFERRED` counts as awaited already. pic knows its host or record only by the

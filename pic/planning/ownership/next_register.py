@@ -33,7 +33,6 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.live_entries import make_entry_from_live, with_protection_by_others
 from pic.planning.ownership.member_ids import MemberIndex
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.other_stacks import Entry
 from pic.settings.parse import Settings
 
 _UNREAD_STATUSES = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
@@ -205,16 +204,18 @@ class RegisterBuilder:
                 entries[name] = _with_marks(entry, decision)
         return entries
 
-    def _mark_gone(self, entry: Entry, gone_by: GoneBy) -> Entry:
+    def _mark_gone[Entry: (HostEntry, RecordEntry)](self, entry: Entry, gone_by: GoneBy) -> Entry:
         # The serial stays, or the digest that this run prints would be void at once.
         return entry if entry.gone else replace(entry, gone=self.memory.now, gone_by=gone_by)
 
-    def _keep_if_unexpired(self, entry: Entry | None) -> Entry | None:
+    def _keep_if_unexpired[Entry: (HostEntry, RecordEntry)](
+        self, entry: Entry | None
+    ) -> Entry | None:
         """Return an entry, or None if its reservation has ended."""
         return entry if entry and self.memory.is_unexpired(entry) else None
 
 
-def _with_marks(entry: Entry, decision: GuardDecision) -> Entry:
+def _with_marks[Entry: (HostEntry, RecordEntry)](entry: Entry, decision: GuardDecision) -> Entry:
     return entry if decision.marks == entry.marks else replace(entry, marks=decision.marks)
 
 

@@ -16,7 +16,6 @@ should have the same values.
 from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Generic, TypeVar
 
 from pic.model.register import (
     AnyEntry,
@@ -31,11 +30,9 @@ from pic.model.register import (
 from pic.model.snapshot import Snapshot
 from pic.settings.parse import Settings
 
-Entry = TypeVar("Entry", HostEntry, RecordEntry)
-
 
 @dataclass(frozen=True, slots=True)
-class OtherStackEntry(Generic[Entry]):
+class OtherStackEntry[Entry: (HostEntry, RecordEntry)]:
     """An entry in the register of another stack.
 
     Attributes:

@@ -176,7 +176,7 @@ def _load_yaml(text: str) -> object:
     try:
         _check_size(text)
         return yaml.load(text, Loader=_LOADER)  # noqa: S506 - it makes only text
-    except (yaml.YAMLError, UnicodeError):
+    except yaml.YAMLError, UnicodeError:
         raise UnusableError(_EXPECTED_LIST) from None
 
 

@@ -10,7 +10,6 @@ from dataclasses import dataclass, field, replace
 from difflib import get_close_matches
 from enum import StrEnum
 from functools import lru_cache, partial
-from typing import TypeVar
 
 from pic.core import lists
 from pic.core.text import describe_unfilled
@@ -57,7 +56,6 @@ __all__ = [
     "Key",
 ]
 
-T = TypeVar("T")
 LEGACY_CLASS = "kubernetes.io/ingress.class"
 CANARY = "nginx.ingress.kubernetes.io/canary"
 
@@ -677,7 +675,7 @@ class _Reader:
             return None
         return Rewrite(path or "/", kind or RewriteType.PREFIX) if path or kind else None
 
-    def parse_annotation(self, name: str, parse: Callable[[str], T]) -> T | None:
+    def parse_annotation[T](self, name: str, parse: Callable[[str], T]) -> T | None:
         """Return an annotation's value after `parse`; None if absent, or unusable and reported."""
         if name not in self.values or self.is_too_long(name):
             return None

@@ -18,7 +18,7 @@ from pic.planning.sources import annotations, selection
 from pic.planning.sources.keys import PREFIX, SECRET_REFS
 from pic.settings.parse import Settings
 
-Secrets = Mapping[tuple[str, str], Secret]
+type Secrets = Mapping[tuple[str, str], Secret]
 _CREDENTIAL_ANNOTATIONS = frozenset(f"{PREFIX}{name}" for name in SECRET_REFS.values())
 
 

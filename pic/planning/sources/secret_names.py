@@ -15,7 +15,7 @@ from pic.model.snapshot import Snapshot
 
 # The hash that a generator of kustomize adds to a name. A word of ten letters is no hash.
 _KUSTOMIZE_HASH = re.compile(r"-([bcdfghkmt]{10}|(?=[a-z]*\d)[a-z\d]{10})$")
-_Secrets = Mapping[tuple[str, str], bool | None]
+type _Secrets = Mapping[tuple[str, str], bool | None]
 
 
 def make_notices(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:

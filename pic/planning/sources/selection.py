@@ -5,7 +5,7 @@ cert-manager and canaries of ingress-nginx repeat the host of another Ingress, s
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from functools import cache, partial
 
@@ -26,7 +26,7 @@ from pic.settings.parse import ForeignProtection, Settings
 from pic.settings.proxy_entries import ControllerEntry
 
 # The IngressClasses of the cluster; None if they were not read.
-Classes = tuple[IngressClass, ...] | None
+type Classes = tuple[IngressClass, ...] | None
 OWN_CLASS = "pangolin"
 _ANY = "*"
 # A shorter class is one edit from too many words.
@@ -149,7 +149,7 @@ class Selected:
     class_tunnel: str
     class_name: str = ""
     class_origin: str = ""
-    errors: Mapping[str, Problem] = field(default_factory=dict)
+    errors: Mapping[str, Problem] = frozendict()
     inherited: Collection[str] = ()
 
     @property

@@ -8,7 +8,7 @@ from pic.model.serialise import Json
 from pic.planning.explain.steps import LinkResult, find_failure_cause
 from pic.report.advice.reasons import find_advice
 
-Entry = tuple[str, str]
+type Entry = tuple[str, str]
 
 
 def describe_cause(chain: Sequence[LinkResult]) -> Iterator[Entry]:

@@ -139,13 +139,13 @@ class ExposureReport:
     footer: str = ""
     cut: bool = False
     unread: tuple[ReadFailure, ...] = ()
-    labels: Mapping[str, str] = field(default_factory=dict)
+    labels: Mapping[str, str] = frozendict()
     stack: str = ""
     kind: HostKind = OF_OPERATOR
 
 
 # Returns the state of a host in `pic status`, and the steps of a request to it.
-StatusLookup = Callable[[Explanation], tuple[str, Sequence[LinkResult]]]
+type StatusLookup = Callable[[Explanation], tuple[str, Sequence[LinkResult]]]
 SILENT: tuple[str, Sequence[LinkResult]] = ("", ())
 
 

@@ -16,7 +16,7 @@ class Column:
     literal: bool = True
 
 
-Row = tuple[str | None, ...]
+type Row = tuple[str | None, ...]
 
 
 @dataclass(frozen=True, slots=True)

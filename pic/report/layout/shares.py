@@ -6,12 +6,9 @@ namespace that has many items takes nothing away from those that have few.
 
 from collections.abc import Callable, Iterable, Iterator
 from itertools import islice
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
-def interleave_namespaces(items: Iterable[T], namespace: Callable[[T], str]) -> Iterator[T]:
+def interleave_namespaces[T](items: Iterable[T], namespace: Callable[[T], str]) -> Iterator[T]:
     """Yield the items in turns of their namespaces, which are in the order of their names.
 
     Args:
@@ -32,7 +29,7 @@ def interleave_namespaces(items: Iterable[T], namespace: Callable[[T], str]) -> 
                 queues.append(queue)
 
 
-def select_fair_share(items: Iterable[T], limit: int, namespace: Callable[[T], str]) -> list[T]:
+def select_fair_share[T](items: Iterable[T], limit: int, namespace: Callable[[T], str]) -> list[T]:
     """Return at most `limit` items, in their order. The namespaces take turns.
 
     Args:

@@ -2,7 +2,6 @@
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from types import MappingProxyType
 
 from pic.core import wording
 from pic.core.remedies import Deploy
@@ -36,7 +35,7 @@ ABSENT = "-"
 FAILED = "failed"
 PLANNED = "planned"
 UNKNOWN = "unknown"
-ALL_LIVE: Mapping[str, str] = MappingProxyType({})
+ALL_LIVE: Mapping[str, str] = frozendict()
 # For a reader, "held" only means that something waits for an acknowledgement. JSON has one value.
 KEPT = "kept"
 # A live host that exposes more than its Ingress asks for.

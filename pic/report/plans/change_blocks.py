@@ -1,7 +1,7 @@
 """Makes one block for each host and DNS record that changes, the riskiest first."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from pic.model.access_control.policy import AccessLevel
 from pic.model.host_status import WAITING, PlanState
@@ -29,7 +29,7 @@ class ChangeBlocks:
     """
 
     changes: Changes
-    remarks: Mapping[str, str] = field(default_factory=dict)
+    remarks: Mapping[str, str] = frozendict()
     outside: Sequence[OutsideExposure] = ()
     verbose: bool = False
     objects: bool = False

@@ -11,7 +11,7 @@ from pic.report.plans import change_blocks, notice_blocks, text
 from pic.report.plans.review import Review
 
 # A block with its namespace, which is empty if it has none.
-Item = tuple[str, Block]
+type Item = tuple[str, Block]
 VERBS = {"+": "Add", "~": "Change", "-": "Remove", "!": "Risk"}
 _STILL_SERVED = Block(
     "!", text.STILL_SERVED, details=("Check the Pangolin dashboard, and see docs/operator.md.",)

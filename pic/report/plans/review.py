@@ -80,7 +80,7 @@ class Review:
     _: KW_ONLY
     changes: Changes
     hosts: Sequence[HostChange] = ()
-    remarks: Mapping[str, str] = field(default_factory=dict)
+    remarks: Mapping[str, str] = frozendict()
     notices: tuple[Notice, ...] = ()
     hidden_notices: int | None = None
     refusals: tuple[Refusal, ...] = ()
@@ -88,9 +88,9 @@ class Review:
     held_records: tuple[Record, ...] = ()
     outside: tuple[OutsideExposure, ...] = ()
     sources: tuple[SourceAccount, ...] = ()
-    labels: Mapping[str, str] = field(default_factory=dict)
+    labels: Mapping[str, str] = frozendict()
     all_sources: bool = False
-    explainer: "Explainer | None" = field(default=None, repr=False, compare=False)
+    explainer: Explainer | None = field(default=None, repr=False, compare=False)
     partial: bool = False
     unrendered: tuple[Unrendered, ...] = ()
     kind: HostKind = OF_OPERATOR
@@ -103,7 +103,7 @@ class Review:
     hold_doubt: str = ""
     assumed_logins: tuple[str, ...] = ()
     findings: Sequence[Block] = ()
-    outages: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    outages: Mapping[str, Sequence[str]] = frozendict()
 
     @property
     def further_notices(self) -> tuple[Notice, ...]:

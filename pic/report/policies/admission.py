@@ -24,7 +24,7 @@ from pic.settings.parse import Settings
 
 PREFIX = annotations.PREFIX
 VERSION = "admissionregistration.k8s.io/v1"
-Object = dict[str, object]
+type Object = dict[str, object]
 
 _TRUE = annotations.TRUE
 _FALSE = annotations.FALSE

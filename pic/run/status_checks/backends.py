@@ -36,7 +36,7 @@ class Backends:
 
             self._virtual_hosts = VirtualHosts(snapshot, settings)
 
-    def find_virtual_host(self, host: HostUnderCheck) -> "VirtualHost | None":
+    def find_virtual_host(self, host: HostUnderCheck) -> VirtualHost | None:
         """Return the proxy behind a host, with its routes for that host; None without one."""
         return self._virtual_hosts.find_virtual_host(host.live) if self._virtual_hosts else None
 
@@ -86,7 +86,7 @@ class Backends:
                 )
 
     def _check_route_backends(
-        self, host: HostUnderCheck, virtual_host: "VirtualHost"
+        self, host: HostUnderCheck, virtual_host: VirtualHost
     ) -> Iterator[str]:
         """Yield a message for each missing Service or port in the owners' routes at the proxy."""
         for served in virtual_host.served:

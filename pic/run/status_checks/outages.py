@@ -21,7 +21,7 @@ _TUNNEL_STATES = {"Error": ReadyState.ERROR, "": ReadyState.READY}
 
 
 def find_problems(
-    host: HostUnderCheck, virtual_host: "VirtualHost | None", snapshot: Snapshot
+    host: HostUnderCheck, virtual_host: VirtualHost | None, snapshot: Snapshot
 ) -> Iterator[HostProblem]:
     """Yield the problems of the domain, the operator's tunnel and the routes at the proxy.
 
@@ -71,9 +71,7 @@ def _check_tunnel_ready(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[Ho
             )
 
 
-def _check_routes_reached(
-    host: HostUnderCheck, virtual_host: "VirtualHost"
-) -> Iterator[HostProblem]:
+def _check_routes_reached(host: HostUnderCheck, virtual_host: VirtualHost) -> Iterator[HostProblem]:
     """Yield a problem for each source of a host that its proxy does not serve to Pangolin.
 
     A route may, for example, listen on another entry point than the one that Pangolin connects to.
@@ -94,7 +92,7 @@ def _check_routes_reached(
 
 
 def _check_routes_attached(
-    host: HostUnderCheck, virtual_host: "VirtualHost", snapshot: Snapshot
+    host: HostUnderCheck, virtual_host: VirtualHost, snapshot: Snapshot
 ) -> Iterator[HostProblem]:
     """Yield a problem for each HTTPRoute of a host that is not attached to its Gateway.
 
@@ -115,7 +113,7 @@ def _check_routes_attached(
         )
 
 
-def _is_rejected(route: Ref, virtual_host: "VirtualHost", snapshot: Snapshot) -> bool:
+def _is_rejected(route: Ref, virtual_host: VirtualHost, snapshot: Snapshot) -> bool:
     """Say whether a route's current status shows that its Gateway rejects it everywhere."""
     gateways = {
         (gateway.kind, gateway.namespace, gateway.name) for gateway in virtual_host.proxy.gateways

@@ -84,7 +84,7 @@ def list_risky_rows(
 def _with_missing_protections(
     row: StatusRow,
     host: HostUnderCheck,
-    virtual_host: "VirtualHost | None",
+    virtual_host: VirtualHost | None,
     reader: WrittenAccessReader,
     just_written: Collection[str],
 ) -> StatusRow:

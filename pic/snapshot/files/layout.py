@@ -8,14 +8,13 @@ import os
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import PurePath
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from pic.core.json_values import Raw, as_str
 from pic.snapshot.files.manifest_files import CHART, KUSTOMIZATIONS
 from pic.snapshot.loose import get_api_group, get_map, get_maps, get_str
 
 OF_FLUX = "kustomize.toolkit.fluxcd.io"
-Value = TypeVar("Value")
 
 
 class Placement(NamedTuple):
@@ -144,7 +143,7 @@ def _split_source_path(source: Raw) -> tuple[str, ...]:
     return PurePath(get_str(source, "path").lstrip("/")).parts
 
 
-def _find_by_path_suffix(
+def _find_by_path_suffix[Value](
     entries: Mapping[tuple[str, ...], set[Value]], place: PurePath
 ) -> set[Value]:
     """Return the entry for the longest end of a path that has one."""

@@ -52,7 +52,7 @@ NAMESPACE_HINT = "write metadata.namespace, or pass --namespace NAME"
 
 DEFAULT_NAMESPACE = "default"
 # Kind, namespace and name.
-_Identity = tuple[str, str, str]
+type _Identity = tuple[str, str, str]
 EVERY_KIND = tuple(kind.name for kind in KINDS)
 _INGRESS = BY_NAME[INGRESS]
 # kustomize renames a Namespace, so repositories give it a name that no cluster takes.
@@ -111,7 +111,7 @@ class FileOptions:
     cache: DocumentCache | None = None
     listed: bool = False
     root: str = ""
-    unread: Mapping[str, str] = field(default_factory=dict)
+    unread: Mapping[str, str] = frozendict()
     output_name: str = ""
     is_input: bool = False
 

@@ -24,7 +24,7 @@ PRETENDS = "it has the labels of pic"
 DEFAULT_METHOD = "http"
 DEFAULT_PRIORITY = 100
 
-_Bodies = Mapping[tuple[str, str], Raw]
+type _Bodies = Mapping[tuple[str, str], Raw]
 
 
 def find_exposures(

@@ -58,7 +58,7 @@ class Mark(NamedTuple):
 
 
 # Sets of marks.
-_Marks = tuple[tuple[Mark, ...], ...]
+type _Marks = tuple[tuple[Mark, ...], ...]
 
 
 @dataclass(frozen=True, slots=True)

@@ -164,7 +164,7 @@ def run_tool(
     return ToolResult(output, code or 0, said)
 
 
-def _start_tool(argv: Sequence[str], where: str, folder: Path | None) -> "subprocess.Popen[bytes]":
+def _start_tool(argv: Sequence[str], where: str, folder: Path | None) -> subprocess.Popen[bytes]:
     try:
         return subprocess.Popen(  # noqa: S603 - the user names the tool
             argv,

@@ -9,7 +9,7 @@ import shutil
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from pathlib import Path
 
 from pic.core import temporary
@@ -36,7 +36,7 @@ class Sides:
     base_root: Path
     branch_root: Path
     commit: str = ""
-    unread: Mapping[str, str] = field(default_factory=dict)
+    unread: Mapping[str, str] = frozendict()
 
     def find_base_path(self, path: Path) -> Path | None:
         """Return where the base would have a file of the branch; None for a file of neither."""

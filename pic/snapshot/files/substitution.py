@@ -21,14 +21,14 @@ NAME = re.compile(r"[A-Za-z_]\w*", re.ASCII)
 MOST_FILLED = 32 * MIB  # characters
 _NUMBERS = ("number", "port", "targetPort", "weight")
 _SWITCH = "kustomize.toolkit.fluxcd.io/substitute"
-_ARGUMENTS = r"(?>(?:[^${}]|\$(?!\{)|\$\{[^${}]*\})*)"
+_ARGUMENTS = r"(?:[^${}]|\$(?!\{)|\$\{[^${}]*\})*+"
 _VARIABLE = re.compile(rf"\$\$|\$\{{(#?)((?>{NAME.pattern}))({_ARGUMENTS})\}}", re.ASCII)
 _NESTED = re.compile(rf"\$\{{(#?)((?>{NAME.pattern}))([^${{}}]*)\}}", re.ASCII)
 _QUOTED = re.compile(r"""(?:"([^"\\]*)"|'([^']*)')""")
 # Unlike a shell, Flux takes `:?` and `:+` for defaults too.
 _DEFAULT = re.compile(r"(?::[-=?+]|=)(.*)", re.DOTALL)
 _SLICE = re.compile(r":(\d{1,9})(?::(\d{1,9}))?", re.ASCII)
-_REPLACE = re.compile(r"/([/#%]?+)((?>(?:\\[/\\]|[^/]){1,253}))/++(.{0,253})")
+_REPLACE = re.compile(r"/([/#%]?+)((?:\\[/\\]|[^/]){1,253}+)/++(.{0,253})")
 _ESCAPE = re.compile(r"\\([/\\])|\$(\$)")
 _TRIM = re.compile(r"(##?+|%%?+)([^\[\\]{1,253})")
 

@@ -91,7 +91,7 @@ def parse_documents(text: str) -> Iterable[ParsedDocument]:
     if text.lstrip(_SPACE).startswith("{"):
         try:
             return _parse_json_documents(text)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             # It may be YAML in braces. If not, the YAML parser finds the line of the mistake.
             return _parse_yaml_documents(text)
     return _parse_yaml_documents(text)
@@ -191,8 +191,8 @@ class _Merge:
 
 
 _MERGE = _Merge()
-_OPEN = object()
-_Key = str | _Merge | None
+_OPEN = sentinel("_OPEN")
+type _Key = str | _Merge | None
 
 
 @dataclass(slots=True)

@@ -1,8 +1,8 @@
 """Defines the hooks of a target as values: their checks and their Event texts."""
 
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Protocol, TypeVar
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Protocol
 
 from pic.model.ingress import Owner
 from pic.model.plan import Plan
@@ -13,10 +13,9 @@ from pic.planning.ownership.owner_kinds import Ownership
 if TYPE_CHECKING:
     from pic.cluster.listing import Transport  # it loads urllib3, which work on files saves
 
-T = TypeVar("T")
-Values = Mapping[str, Any]
-Owners = Mapping[str, Sequence[Owner]]
-Messages = Iterable[tuple[Owner, str]]
+type Values = Mapping[str, Any]
+type Owners = Mapping[str, Sequence[Owner]]
+type Messages = Iterable[tuple[Owner, str]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,14 +33,14 @@ class HookContext:
         unchanged: The hosts that are as planned already. Their update only changes Pulumi's state.
     """
 
-    transport: "Transport"
+    transport: Transport
     ownership: Ownership
     events: bool
-    unread_reasons: Mapping[str, str] = field(default_factory=dict)
-    owners: Mapping[str, Owners] = field(default_factory=dict)
+    unread_reasons: Mapping[str, str] = frozendict()
+    owners: Mapping[str, Owners] = frozendict()
     quiet: frozenset[str] = frozenset()
     unpublish: bool = False
-    replaced: Mapping[tuple[str, str], LiveResource] = field(default_factory=dict)
+    replaced: Mapping[tuple[str, str], LiveResource] = frozendict()
     unchanged: frozenset[str] = frozenset()
 
 
@@ -64,14 +63,14 @@ class EngineStep:
 class InThread(Protocol):
     """Runs a request with a deadline, without blocking the event loop."""
 
-    def __call__(self, job: Callable[[], T], /) -> Awaitable[T]:
+    def __call__[T](self, job: Callable[[], T], /) -> Awaitable[T]:
         """Return the result of the job."""
 
 
 # Returns the Events to post after a step, each with the Ingress that gets it.
-Describe = Callable[[EngineStep], Messages]
+type Describe = Callable[[EngineStep], Messages]
 # Runs before a step, and makes it fail by raising an error.
-Check = Callable[[EngineStep, InThread], Awaitable[None]]
+type Check = Callable[[EngineStep, InThread], Awaitable[None]]
 
 
 @dataclass(frozen=True, slots=True)

@@ -75,8 +75,8 @@ class DetailRequest:
     environment: Mapping[str, str] = field(default_factory=dict, repr=False)
     timeouts: ReadTimeouts | None = None
     read_options: ReadOptions = field(default_factory=ReadOptions)
-    recent: Mapping[ResourceId, HostReading] = field(default_factory=dict)
-    reader: "HostReader | None" = None
+    recent: Mapping[ResourceId, HostReading] = frozendict()
+    reader: HostReader | None = None
 
 
 class HostReader(Protocol):
@@ -257,7 +257,7 @@ class Target(ABC):
 
     # Reporting on live hosts
 
-    def list_status_rows(self, request: StatusRequest) -> Iterator["StatusRow"]:
+    def list_status_rows(self, request: StatusRequest) -> Iterator[StatusRow]:
         """Yield the state of each of our hosts."""
         del request
         yield from ()
@@ -319,10 +319,10 @@ class Target(ABC):
         file: StackFile,
         settings: Settings,
         environment: Mapping[str, str],
-        ask: "Ask",
+        ask: Ask,
         *,
         has_site: bool,
-    ) -> "SetupResult | None":
+    ) -> SetupResult | None:
         """Return the findings of `pic init` about the target; None if it has nothing to ask."""
         del file, settings, environment, ask, has_site
         return None
@@ -354,7 +354,7 @@ class Target(ABC):
         """Return the part of a host's inputs whose change is a change of the host itself."""
         return inputs.get("spec")
 
-    def load_hooks(self) -> "TargetHooks | None":
+    def load_hooks(self) -> TargetHooks | None:
         """Return the hooks of the target's resources. The registry has their names."""
         return None
 
@@ -399,7 +399,7 @@ class Target(ABC):
         del state, records, settings
         return ()
 
-    def examine(self, context: "DoctorContext", settings: Settings) -> Iterator["Finding"]:
+    def examine(self, context: DoctorContext, settings: Settings) -> Iterator[Finding]:
         """Yield the findings of `pic doctor` about this target."""
         del context, settings
         yield from ()

@@ -7,7 +7,7 @@ from pic.core import wording
 from pic.settings.parse import TargetName, find_value_problems
 
 # Asks the user a question; the answer is empty without a terminal.
-Ask = Callable[[str], str]
+type Ask = Callable[[str], str]
 NEEDED = "This question has no default. Without an answer, pic cannot expose a host."
 
 
@@ -59,7 +59,7 @@ class Rerun:
         return self.lead + wording.format_stack_command("init", self.flags)
 
 
-Line = str | Rerun
+type Line = str | Rerun
 
 
 @dataclass(frozen=True, slots=True)

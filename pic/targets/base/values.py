@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pulumi.provider.experimental import provider as sdk
 from pulumi.provider.experimental.property_value import Computed, PropertyValue
 
-Values = dict[str, PropertyValue]
+type Values = dict[str, PropertyValue]
 
 # By whether the difference needs a new resource.
 _DIFF_KINDS = {

@@ -73,20 +73,21 @@ class Unpublisher:
         await self._wait_until_blocked(current)
 
     async def _wait_until_blocked(self, current: Raw | None) -> None:
-        loop = asyncio.get_running_loop()
-        end = loop.time() + self.seconds
-        # Not `asyncio.wait_for`: each request has a time limit of its own, and an inner limit of
-        # Python 3.11 that ends in the same moment swallows the outer one. Then this never ended.
-        while current and not _is_blocked(current):
-            if loop.time() >= end:
-                raise RuntimeError(
-                    f"PangolinResource {self.name} is not deleted: blockAccess is set, but the"
-                    f" operator has not confirmed it within {self.seconds:g} s, so the host may"
-                    " still be public. Check that the operator is running, then run pic again."
-                    f" {_describe_unpublish_remedy()}"
-                )
-            await asyncio.sleep(PAUSE_SECONDS)
-            current = await self.run_in_thread(partial(self._send_request, "GET"))
+        try:
+            async with asyncio.timeout(self.seconds) as wait:
+                while current and not _is_blocked(current):
+                    await asyncio.sleep(PAUSE_SECONDS)
+                    current = await self.run_in_thread(partial(self._send_request, "GET"))
+        except TimeoutError:
+            # Each request has a time limit of its own.
+            if not wait.expired():
+                raise
+            raise RuntimeError(
+                f"PangolinResource {self.name} is not deleted: blockAccess is set, but the"
+                f" operator has not confirmed it within {self.seconds:g} s, so the host may"
+                " still be public. Check that the operator is running, then run pic again."
+                f" {_describe_unpublish_remedy()}"
+            ) from None
 
     def _send_request(self, method: str) -> Raw | None:
         """Return the object after a request; None if it does not exist any more."""

@@ -71,7 +71,7 @@ class OperatorTarget(Target):
         notices.put(*rules.check_gained_protections(request, plan.resources))
         return plan
 
-    def list_status_rows(self, request: StatusRequest) -> Iterator["StatusRow"]:
+    def list_status_rows(self, request: StatusRequest) -> Iterator[StatusRow]:
         """Yield the status that the operator has written into each of our objects."""
         if not request.objects:
             ours = Inventory(request.snapshot.live, request.memory).ours
@@ -81,7 +81,7 @@ class OperatorTarget(Target):
             report = status.build_report(request.objects, request.memory.ownership)
         return iter(report.rows)
 
-    def examine(self, context: "DoctorContext", settings: Settings) -> Iterator["Finding"]:
+    def examine(self, context: DoctorContext, settings: Settings) -> Iterator[Finding]:
         """Find the operator, and name its limits."""
         from pic.cluster import listing  # noqa: PLC0415 - it loads urllib3
         from pic.targets.operator import doctor  # noqa: PLC0415
@@ -115,7 +115,7 @@ class OperatorTarget(Target):
         """Return the PangolinResources of a plan as declarations."""
         return declaration.build_declarations(plan, snapshot.cluster_id, settings)
 
-    def load_hooks(self) -> "TargetHooks":
+    def load_hooks(self) -> TargetHooks:
         """Return the checks of the owner, and the Events."""
         from pic.targets.operator import hooks  # noqa: PLC0415 - the watcher saves asyncio
 

@@ -7,15 +7,13 @@ has names of roles and users, where Pangolin has ids.
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from pic.model.access_control.access import CREDENTIALS, Access, AccessRule, format_header_lines
 from pic.model.published import Detail, Members
 from pic.targets.pangolin_api import members as naming
 from pic.targets.pangolin_api.client import model
 from pic.targets.pangolin_api.provider.access_inputs import RESPONSE_HEADERS, Parts
-
-Id = TypeVar("Id", int, str)
 
 
 def convert_live_access(live: model.Live, asked: Access, known: Members | None) -> Access:
@@ -143,7 +141,7 @@ def build_wanted_fields(
     }
 
 
-def _resolve_member_ids(
+def _resolve_member_ids[Id: (int, str)](
     names: Sequence[str] | None,
     find: Callable[[str], Id | None],
     live: Mapping[Id, str],

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from functools import partial
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from pic.core.errors import PangolinError
 from pic.core.json_values import as_str
@@ -27,7 +27,6 @@ from pic.targets.pangolin_api.client.connection import IN_FLIGHT
 from pic.targets.pangolin_api.client.errors import GoneError, RejectedError, is_not_allowed
 from pic.targets.pangolin_api.client.reading import Reader, ResourceReader, contradicts_row
 
-T = TypeVar("T")
 _LISTS = {DetailLevel.RULES: (Part.RULES,), DetailLevel.PROTECTION: policies.PROTECTION}
 # The lists of roles, users and share links serve all hosts.
 # Before 1.18, the first two take two tries.
@@ -116,7 +115,7 @@ class ApiHostReader:
             return policies.fetch_lists(self._reader, row, self._members, question.managed)
         return policies.fetch_policy(self._reader, row, self._members, _LISTS[question.level])
 
-    def _intern_value(self, value: T, rules: Sequence[AccessRule] = ()) -> T:
+    def _intern_value[T](self, value: T, rules: Sequence[AccessRule] = ()) -> T:
         """Return one object for equal values. The watcher keeps a reading of every host."""
         # `repr` leaves out how the value's rules are spelt, on which the host's digests depend.
         key = repr((value, [rule.written for rule in rules]))

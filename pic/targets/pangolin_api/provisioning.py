@@ -203,7 +203,7 @@ def _has_newt(reader: Reader, site: Site, credentials: NewtCredentials) -> bool 
     """Say whether the credentials belong to a site; None if Pangolin does not tell this key."""
     try:
         row = reader.fetch_data(f"/site/{site.id}", _GET_SITE)
-    except (RejectedError, NoRouteError):
+    except RejectedError, NoRouteError:
         return None
     return row["newtId"] == credentials.id if "newtId" in row else None
 

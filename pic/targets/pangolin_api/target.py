@@ -175,7 +175,7 @@ class PangolinApi(Target):
         snapshot = publishing.resolve_ownership(snapshot, memory, settings)
         return take_over.with_offered_resources(snapshot, memory, settings)
 
-    def list_status_rows(self, request: StatusRequest) -> Iterator["StatusRow"]:
+    def list_status_rows(self, request: StatusRequest) -> Iterator[StatusRow]:
         """Yield the status of each of our hosts, as Pangolin shows it."""
         from pic.targets.pangolin_api import status  # noqa: PLC0415 - only one verb needs it
 
@@ -393,7 +393,7 @@ class PangolinApi(Target):
         """Return a host as the last deployment declared it, from Pulumi's state."""
         return state.decode_resource(host, entry, published)
 
-    def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
+    def examine(self, context: DoctorContext, settings: Settings) -> Iterator[Finding]:
         """Check the plugin, the URL, the key and its actions, sites and base domains."""
         from pic.targets.pangolin_api import doctor, doctor_features  # noqa: PLC0415 - as above
 

@@ -128,13 +128,13 @@ class PiholeTarget(Target):
 
     def review_setup(
         self,
-        file: "StackFile",
+        file: StackFile,
         settings: Settings,
         environment: Mapping[str, str],
-        ask: "Ask",
+        ask: Ask,
         *,
         has_site: bool,
-    ) -> "SetupResult | None":
+    ) -> SetupResult | None:
         """Check that pic can log in to Pi-hole. Nothing changes there."""
         del file, ask, has_site
         from pic.targets.pihole import setup  # noqa: PLC0415 - keeps the watcher small
@@ -175,7 +175,7 @@ class PiholeTarget(Target):
         """Return the records that a marker or the state proves to be ours."""
         return select_own_records(state, records, marked=self.uses_markers(settings))
 
-    def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
+    def examine(self, context: DoctorContext, settings: Settings) -> Iterator[Finding]:
         """Check that the plugin starts, and that pic can log in to Pi-hole and write there."""
         # It imports the client of Pi-hole, which only `pic doctor` needs here.
         from pic.targets.pihole import doctor  # noqa: PLC0415

@@ -15,7 +15,7 @@ from pic.cluster.listing import Listing
 from pic.core.json_values import Raw, as_map, as_str
 from pic.snapshot import projection
 
-Objects = dict[str, bytes]
+type Objects = dict[str, bytes]
 """Packed objects by namespace and name."""
 
 
@@ -49,8 +49,8 @@ class UnpackedObjects(Sequence[Raw]):
     @overload
     def __getitem__(self, index: int) -> Raw: ...
     @overload
-    def __getitem__(self, index: slice) -> "UnpackedObjects": ...
-    def __getitem__(self, index: int | slice) -> "Raw | UnpackedObjects":
+    def __getitem__(self, index: slice) -> UnpackedObjects: ...
+    def __getitem__(self, index: int | slice) -> Raw | UnpackedObjects:
         """Return one object, or a part of the sequence."""
         if isinstance(index, slice):
             return UnpackedObjects(self.packed[index])

@@ -28,7 +28,7 @@ PAUSE_SECONDS = 2.0
 TIMEOUTS = Timeouts(connect=2.0, read=2.0, retries=0)
 
 # The source, the host, the risk and the message. So a further cause gets an Event at once.
-_Key = tuple[Owner, str, Risk, str]
+type _Key = tuple[Owner, str, Risk, str]
 
 
 @dataclass

@@ -56,10 +56,10 @@ class Findings:
         invalid_values: The values of the annotations that the notices of the plan are about.
     """
 
-    risks: Mapping[str, ProtectionFault] = field(default_factory=dict)
+    risks: Mapping[str, ProtectionFault] = frozendict()
     errors: frozenset[str] = frozenset()
     changing: frozenset[str] = frozenset()
-    remembered: Mapping[str, frozenset[Part]] = field(default_factory=dict)
+    remembered: Mapping[str, frozenset[Part]] = frozendict()
     audit: AuditProgress | None = None
     answered: bool = True
     invalid_values: plan_log.Values = field(default_factory=dict)

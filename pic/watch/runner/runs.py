@@ -42,7 +42,7 @@ class _Run:
     """
 
     process: ChildProcess
-    folder: "tempfile.TemporaryDirectory[str]"
+    folder: tempfile.TemporaryDirectory[str]
     deadline: float
     interrupted: bool = False
 

@@ -33,10 +33,10 @@ class Handover:
             of date.
     """
 
-    readings: Mapping[ResourceId, HostReading] = field(default_factory=dict)
+    readings: Mapping[ResourceId, HostReading] = frozendict()
     targets: TargetReading = field(default_factory=TargetReading)
 
-    def without_lists(self) -> "Handover":
+    def without_lists(self) -> Handover:
         """Return the handover for a process that has to read Pangolin's lists itself."""
         return replace(self, targets=self.targets.without_lists())
 

@@ -35,8 +35,8 @@ class HttpPage(NamedTuple):
     content_type: str = PLAIN_TEXT
 
 
-Pages = Mapping[str, Callable[[], HttpPage]]
-_Request = socket.socket | tuple[bytes, socket.socket]
+type Pages = Mapping[str, Callable[[], HttpPage]]
+type _Request = socket.socket | tuple[bytes, socket.socket]
 
 
 @contextmanager
@@ -65,7 +65,7 @@ def serve(address: tuple[str, int], pages: Pages, seconds: float = CLIENT_SECOND
         server.server_close()  # waits for the threads of the connections
 
 
-def _bind_server(address: tuple[str, int], pages: Pages, seconds: float) -> "_Server":
+def _bind_server(address: tuple[str, int], pages: Pages, seconds: float) -> _Server:
     try:
         return _Server(address, pages, seconds)
     except (OSError, OverflowError) as error:

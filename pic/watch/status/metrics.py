@@ -29,7 +29,7 @@ class Histogram:
     counts: tuple[int, ...] = (0,) * (len(BUCKETS) + 1)
     total: float = 0.0
 
-    def with_duration(self, seconds: float) -> "Histogram":
+    def with_duration(self, seconds: float) -> Histogram:
         """Return this histogram with one more duration."""
         index = sum(seconds > bound for bound in BUCKETS)
         counts = (*self.counts[:index], self.counts[index] + 1, *self.counts[index + 1 :])
@@ -52,7 +52,7 @@ class HostValues:
         unread: The number of hosts that the audit has not read; None if there is no audit.
     """
 
-    alarms: Mapping[str, int] = field(default_factory=dict)
+    alarms: Mapping[str, int] = frozendict()
     errors: int | None = None
     oldest_reading: float | None = None
     unread: int | None = None
@@ -78,17 +78,17 @@ class MetricValues:
     """
 
     version: str
-    runs: Mapping[str, int] = field(default_factory=dict)
+    runs: Mapping[str, int] = frozendict()
     durations: Histogram = field(default_factory=Histogram)
     last_success: float | None = None
-    hosts: Mapping[tuple[str, str], int] = field(default_factory=dict)
-    notices: Mapping[str, int] = field(default_factory=dict)
-    held: Mapping[str, int] = field(default_factory=dict)
+    hosts: Mapping[tuple[str, str], int] = frozendict()
+    notices: Mapping[str, int] = frozendict()
+    held: Mapping[str, int] = frozendict()
     removals_refused: int | None = 0
     queue_age: float = 0.0
     leader: bool = False
     unexpected: int = 0
-    sites: Mapping[str, bool] = field(default_factory=dict)
+    sites: Mapping[str, bool] = frozendict()
     live: HostValues = field(default_factory=HostValues)
 
 

@@ -33,7 +33,7 @@ _WAIT = b"""\
 """
 _FAILED = b"the page cannot be made: the log of the watcher says why\n"
 
-Command = Callable[[Path], Sequence[str]]
+type Command = Callable[[Path], Sequence[str]]
 
 
 @dataclass

@@ -28,7 +28,7 @@ class MaxAges:
     run: float = 1500.0
 
     @classmethod
-    def for_resync(cls, period: timedelta, longest_run: float) -> "MaxAges":
+    def for_resync(cls, period: timedelta, longest_run: float) -> MaxAges:
         """Return the ages for a resync period, and for the longest run in seconds.
 
         A watcher may miss one resync, or wait once after a failed run.

@@ -194,7 +194,7 @@ class Connection:
     def __exit__(self, *_: object) -> None:
         self.statements.append(("closed", None))
 
-    def execute(self, statement: psycopg.sql.Composed, values: list[object]) -> "Connection":
+    def execute(self, statement: psycopg.sql.Composed, values: list[object]) -> Connection:
         self.statements.append((statement.as_string(), values[0]))
         return self
 

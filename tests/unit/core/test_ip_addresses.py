@@ -1,4 +1,4 @@
-"""Tests that an address has one spelling on every Python, whichever spelling was stored."""
+"""Tests that an address has one spelling, whichever spelling was stored."""
 
 import io
 from dataclasses import replace

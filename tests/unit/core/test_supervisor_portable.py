@@ -34,7 +34,7 @@ def supervised(system: System, parent: str) -> str:
 @contextmanager
 def running(
     folder: Path, script: str, on_sigterm: str = POLITE
-) -> Iterator[tuple["subprocess.Popen[bytes]", int]]:
+) -> Iterator[tuple[subprocess.Popen[bytes], int]]:
     """Run a shell in a session of its own; yield it, and the pid of the plugin that it starts."""
     (folder / "plugin.py").write_text(PLUGIN.format(on_sigterm=on_sigterm))
     with subprocess.Popen(["sh", "-c", script], cwd=folder, start_new_session=True) as process:

@@ -46,7 +46,7 @@ class Digests:
 
     def with_next_register(
         self, register: Register | None, approved_ids: Collection[str]
-    ) -> "Digests":
+    ) -> Digests:
         """Return the digests as the next run will compute them.
 
         `register` is the one that this run writes. `approved_ids` names the hosts and records with

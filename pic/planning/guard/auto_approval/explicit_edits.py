@@ -90,7 +90,7 @@ class _Edit:
             return False
         return name in self.revoked or self.new[name] != (self.old or {}).get(name)
 
-    def with_empty_rules(self) -> "_Edit":
+    def with_empty_rules(self) -> _Edit:
         """Return the edit as if its owner had emptied the list of rules, and not deleted it."""
         if self.is_by_owner and self.deletes(_RULES):
             return replace(self, new={**self.new, _RULES: access_annotations.hash_empty_list()})
@@ -163,7 +163,7 @@ class ExplicitEdits:
         request: PlanRequest,
         hosts: HostSubjects,
         desired: Desired,
-        proxies: "SharedHostGuard | None" = None,
+        proxies: SharedHostGuard | None = None,
     ) -> None:
         self._request = request
         self._hosts = hosts

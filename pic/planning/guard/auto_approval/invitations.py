@@ -36,8 +36,8 @@ from pic.planning.sources.keys import PASSING
 # A longer list gets no note, so that it cannot fill the register. Its new names need an approval.
 MOST_NAMES = 200
 _NAME_BYTES = 8
-Record = Mapping[str, str]
-WrittenList = Mapping[str, str | None]
+type Record = Mapping[str, str]
+type WrittenList = Mapping[str, str | None]
 
 
 class Invitations:

@@ -115,7 +115,7 @@ class UnappliedProtection:
     protection: Misplaced
 
 
-Objection = (
+type Objection = (
     PlainObjection
     | AmbiguousPathRule
     | BroadAllowRule

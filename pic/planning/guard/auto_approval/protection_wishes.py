@@ -36,7 +36,7 @@ def find_wish(
     planned: Resource,
     sources: Sequence[Ingress],
     wanted: AccessPolicy,
-    virtual_host: "VirtualHost | None",
+    virtual_host: VirtualHost | None,
     *,
     drops_requirement: bool,
 ) -> Objection | None:
@@ -74,7 +74,7 @@ def _find_unapplied_keys(source: Ingress) -> Iterator[Misplaced]:
 
 
 def _find_foreign_protections(
-    source: Ingress, virtual_host: "VirtualHost | None"
+    source: Ingress, virtual_host: VirtualHost | None
 ) -> Iterator[Misplaced]:
     """Yield the annotations and policies of other tools that may be meant to keep visitors out."""
     foreign = foreign_annotations.read(source.annotations)

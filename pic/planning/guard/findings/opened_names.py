@@ -51,7 +51,7 @@ class OpenedNames:
         self.first_names: set[str] = set()
 
     @cached_property
-    def _second_names(self) -> "SecondNames":
+    def _second_names(self) -> SecondNames:
         from pic.planning.guard.findings.second_names import SecondNames  # noqa: PLC0415 - keeps the watcher small
 
         return SecondNames(self._request, self._desired)

@@ -14,7 +14,6 @@ run has blocked it in place of deleting it, to preserve its settings from Pangol
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
-from typing import TypeVar
 
 from pic.model.resources import LiveRecord, LiveResource
 from pic.planning.desired import Cause, Desired
@@ -29,8 +28,6 @@ from pic.planning.hosts import api_host
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import AutoApprove, Tenants
 from pic.settings.ports import allows
-
-_ChangeT = TypeVar("_ChangeT", bound=GuardedChange)
 
 
 class Verdicts:
@@ -259,7 +256,9 @@ class Verdicts:
         ]
         return [replace(change, lacks_auto_approval=change.objection is None) for change in held]
 
-    def _select_held_by_limit(self, changes: Iterable[_ChangeT], limit: float) -> list[_ChangeT]:
+    def _select_held_by_limit[ChangeT: GuardedChange](
+        self, changes: Iterable[ChangeT], limit: float
+    ) -> list[ChangeT]:
         """Return the changes to hold, which are all of them if there are more than `limit`.
 
         Within the limit, a change is held only if it always needs an approval (`ignores_limit`), or

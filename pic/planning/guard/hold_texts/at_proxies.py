@@ -49,7 +49,7 @@ def describe_exposed_routes(change: kinds.ExposedRoutes, *, is_deployed: bool) -
 
 
 def describe_unapproved(
-    unapproved: "Unapproved", exposes: str, consequence: str | None = None
+    unapproved: Unapproved, exposes: str, consequence: str | None = None
 ) -> str:
     """Return sentences that name the unapproved routes and the unknown filters.
 

@@ -30,7 +30,7 @@ from pic.settings.kinds import MIDDLEWARE, TRAEFIK_SERVICE
 _MOST_FILTERS = 10
 _MOST_HASHES = 20
 
-FilterId = tuple[str, str]  # the name and the kind, since one policy may have several kinds
+type FilterId = tuple[str, str]  # the name and the kind, since one policy may have several kinds
 
 
 @dataclass(frozen=True, slots=True)

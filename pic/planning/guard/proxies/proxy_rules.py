@@ -9,7 +9,6 @@ pic blocks such a host for one of these causes:
 
 from collections.abc import Collection
 from dataclasses import replace
-from typing import TypeVar
 
 from pic.model.decisions import Blocked, Declared, Fate, Unpublished
 from pic.model.notices import Reason, Verdict
@@ -26,8 +25,6 @@ from pic.planning.guard.rules.temporary_blocks import make_block
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts.proxies import exposure
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
-
-_FateT = TypeVar("_FateT", bound=Declared | Unpublished)
 
 
 class ProxyRules:
@@ -158,7 +155,7 @@ class ProxyRules:
         return replace(resource, owners=host.live.sources, labels=host.live.labels)
 
 
-def _with_proxy(
-    fate: _FateT, resource: Resource, tokens: Collection[str], proxy: ProxyEntry | None
-) -> _FateT:
+def _with_proxy[FateT: Declared | Unpublished](
+    fate: FateT, resource: Resource, tokens: Collection[str], proxy: ProxyEntry | None
+) -> FateT:
     return replace(fate, resource=replace(resource, shared=tuple(sorted(tokens)), proxy=proxy))

@@ -43,12 +43,12 @@ class ExposedItem:
     ignored_keys_text: str | None = None
 
     @classmethod
-    def of_filter(cls, route_filter: RouteFilter) -> "ExposedItem":
+    def of_filter(cls, route_filter: RouteFilter) -> ExposedItem:
         """Return the item for a filter, with its present content, in front of a route."""
         return cls(route_filter.token, route_filter.approvals, cause=route_filter.filter.name)
 
     @classmethod
-    def of_unread(cls, token: str, description: str) -> "ExposedItem":
+    def of_unread(cls, token: str, description: str) -> ExposedItem:
         """Return the item for routes that pic cannot see."""
         return cls(token=token, approvals={token}, cause=token, description=description)
 

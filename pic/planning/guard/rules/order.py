@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 def decide_fate(
-    case: HostCase, refused_run: RefusedRun | None, proxies: "ProxyRules | None"
+    case: HostCase, refused_run: RefusedRun | None, proxies: ProxyRules | None
 ) -> tuple[Fate, Rules | None]:
     """Return the fate of a host, and pic's own rules if the dashboard's stay in their place."""
     # First, leave out all that is not approved.

@@ -36,7 +36,7 @@ from pic.planning.sources import credentials, selection
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 
-_ParsedSources = Sequence[tuple[Ingress, IngressOptions]]
+type _ParsedSources = Sequence[tuple[Ingress, IngressOptions]]
 
 
 def block_and_warn(case: HostCase, fate: Fate, source: Ref, cause: str) -> Fate:

@@ -23,7 +23,7 @@ from pic.planning.sources.foreign.foreign_annotations import ForeignAnnotation
 from pic.settings import addresses
 from pic.settings.parse import Settings
 
-Services = Mapping[tuple[str, str], Service]
+type Services = Mapping[tuple[str, str], Service]
 
 _HIGHEST_PORT = 65535
 _TCP = "TCP"

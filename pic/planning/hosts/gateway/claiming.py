@@ -62,7 +62,7 @@ _GATEWAY_ASSUMED_MESSAGE = (
     " annotations. Add the Gateway, or pass --complete if the files hold everything"
 )
 _HOST_RENAMING_ANNOTATIONS = frozenset(f"{PREFIX}{name}" for name in ("domain-name", "subdomain"))
-ByHost = Mapping[str, Sequence[Attachment]]
+type ByHost = Mapping[str, Sequence[Attachment]]
 
 
 class _Route(NamedTuple):

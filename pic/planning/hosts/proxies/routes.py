@@ -3,7 +3,7 @@
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
-from dataclasses import KW_ONLY, dataclass, field, replace
+from dataclasses import KW_ONLY, dataclass, replace
 from functools import cache
 
 from pic.model import formats, names
@@ -70,7 +70,7 @@ class ProxyRoute:
     rule: ProxyRule
     software: Software
     class_name: str = ""
-    annotations: Mapping[str, str | None] = field(default_factory=dict)
+    annotations: Mapping[str, str | None] = frozendict()
     source: Ingress | None = None
     listener: AttachedListener | None = None
     entry_points: frozenset[str] = frozenset()

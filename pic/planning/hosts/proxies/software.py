@@ -63,7 +63,7 @@ class Software:
         """The annotation tables that the program reads; all of them for an unknown program."""
         return tuple(table for table in TABLES if self.name in ("", table.name))
 
-    def is_same(self, other: "Software") -> bool:
+    def is_same(self, other: Software) -> bool:
         """Say whether two classes are known to have one controller.
 
         Two classes of one kind compare their controller names, if both have one. Otherwise the
@@ -73,7 +73,7 @@ class Software:
             return self.controller == other.controller
         return bool(self.name) and self.name == other.name
 
-    def is_other(self, other: "Software") -> bool:
+    def is_other(self, other: Software) -> bool:
         """Say whether two classes are known to have different controllers.
 
         This is not the opposite of `is_same`: both are false if pic knows neither the program nor

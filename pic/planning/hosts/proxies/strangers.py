@@ -48,7 +48,9 @@ def _denies(rule: AccessRule, match: PathMatch) -> bool:
     if match.kind is MatchKind.PREFIX and path and not match.path.endswith("/"):
         path[-1] += "*"
     leading_segments = pattern[:-1]
-    return len(leading_segments) <= len(path) and all(map(_covers, leading_segments, path))
+    return len(leading_segments) <= len(path) and all(
+        map(_covers, leading_segments, path, strict=False)
+    )
 
 
 def _split_path(path: str) -> list[str]:

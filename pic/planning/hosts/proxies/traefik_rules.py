@@ -47,9 +47,9 @@ class Term:
 
     name: str
     arguments: tuple[str, ...] = ()
-    operands: tuple["Term", ...] = ()
+    operands: tuple[Term, ...] = ()
 
-    def walk_matchers(self) -> Iterator["Term"]:
+    def walk_matchers(self) -> Iterator[Term]:
         """Yield the matchers in this term, at any depth."""
         if not self.operands:
             yield self
@@ -65,7 +65,7 @@ def parse(text: str) -> Term:
     try:
         term = _parse_operation(tokens, _OR, 0)
         _expect_token(tokens, "")
-    except (ValueError, IndexError):
+    except ValueError, IndexError:
         return _make_unreadable_term(text)
     return term
 
@@ -249,5 +249,5 @@ def _may_match(expression: str, host: str) -> bool:
     options.case_sensitive = False
     try:
         return re2.search(expression, host, options) is not None
-    except (re2.error, UnicodeError):
+    except re2.error, UnicodeError:
         return True

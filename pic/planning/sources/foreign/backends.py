@@ -9,7 +9,7 @@ from pic.model.notices import Misplaced, Ref
 from pic.model.snapshot import Snapshot
 from pic.planning.sources.foreign import foreign_annotations
 
-_KeysByService = Mapping[tuple[str, str], Collection[str]]
+type _KeysByService = Mapping[tuple[str, str], Collection[str]]
 
 
 def with_protections(snapshot: Snapshot) -> Snapshot:

@@ -12,7 +12,7 @@ from pic.planning.sources.foreign import foreign_annotations, nginx, peers, valu
 from pic.planning.sources.foreign.snippets import SnippetCheck
 from pic.planning.sources.foreign.table import AnnotationRow, Controller, Topic
 
-Annotations = Mapping[str, str | None]
+type Annotations = Mapping[str, str | None]
 
 _FILTER_KIND_BY_CHECK = {
     SnippetCheck.LOGIN: FilterKind.LOGIN,

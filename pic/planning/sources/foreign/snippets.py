@@ -55,8 +55,8 @@ def _compile_alternatives(patterns: str) -> re.Pattern[str]:
 # As in nginx, a quote, a `#` or a `}` inside a token is a part of the token.
 _TOKEN = re.compile(
     r"""[ \t\r\n]+ | \#[^\n]* | (?P<end>[;{}])
-    | (?P<quoted>"(?>(?:\\.|[^"\\])*)" | '(?>(?:\\.|[^'\\])*)')
-    | (?P<word>(?!["'])(?>(?:\\.|\$\{|[^ \t\r\n;{\\])+))
+    | (?P<quoted>"(?:\\.|[^"\\])*+" | '(?:\\.|[^'\\])*+')
+    | (?P<word>(?!["'])(?:\\.|\$\{|[^ \t\r\n;{\\])++)
     | (?P<stray>.)""",
     re.VERBOSE | re.DOTALL,
 )

@@ -32,7 +32,7 @@ class NameChange(NamedTuple):
     new: str
 
 
-Names = Mapping[Option, NameChange]
+type Names = Mapping[Option, NameChange]
 
 
 def compare_names(resource: Raw, wanted: OptionValues) -> Names:

@@ -72,7 +72,7 @@ def connect(
     environment: Mapping[str, str],
     timeouts: PangolinTimeouts | None = None,
     dialect: Dialect | None = None,
-) -> "Client":
+) -> Client:
     """Connect to an organisation.
 
     Args:

@@ -3,14 +3,12 @@
 import re
 from collections.abc import Callable
 from threading import Lock
-from typing import Any, TypeVar
+from typing import Any
 
 from pic.core.errors import PangolinError
 from pic.targets.pangolin_api.client import responses
 from pic.targets.pangolin_api.client.connection import ApiResponse
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
-
-T = TypeVar("T")
 
 
 class Memo:
@@ -27,7 +25,7 @@ class Memo:
         self._lock = Lock()
         self._results: dict[str, Any] = {}
 
-    def read_once(self, path: str, read: Callable[[], T]) -> T:
+    def read_once[T](self, path: str, read: Callable[[], T]) -> T:
         """Return the result of the first `read` of a path, or raise its lasting error again."""
         with self._lock:
             if path not in self._results:

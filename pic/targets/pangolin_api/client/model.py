@@ -101,7 +101,7 @@ class Wanted(HostOrPort):
     emails: frozenset[str] | None = None
     headers: tuple[str, ...] | None = None
     response_headers: tuple[str, ...] | None = None
-    credentials: Mapping[str, str] = field(default_factory=dict)
+    credentials: Mapping[str, str] = frozendict()
     renewed: frozenset[str] = frozenset()
     read_credential: Callable[[str, str], CredentialValue] | None = field(
         default=None, compare=False
@@ -162,8 +162,8 @@ class Live(HostOrPort):
     users: frozenset[str] = frozenset()
     emails: frozenset[str] = frozenset()
     hides_users: PangolinError | None = None
-    unread: Mapping[str, PangolinError] = field(default_factory=dict)
-    credentials: Mapping[str, int] = field(default_factory=dict)
+    unread: Mapping[str, PangolinError] = frozendict()
+    credentials: Mapping[str, int] = frozendict()
 
     def get_flag(self, name: str) -> bool | None:
         """Return a switch; None if Pangolin does not say whether it is on."""

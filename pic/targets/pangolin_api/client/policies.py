@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
-from typing import Any, TypeVar
+from typing import Any
 
 from pic.core.errors import PangolinError
 from pic.core.json_values import MalformedError, Raw, as_list, as_map
@@ -39,7 +39,6 @@ _MOST_LINKS = 20 * PAGE
 # The most requests that `fetch_resource_and_policy` sends for one host: the resource, its backends,
 # its policies and the four lists. A list with more than `PAGE` rows takes one more for each page.
 MOST_REQUESTS = 7
-Row = TypeVar("Row")
 
 
 def build_listed_policy(row: PublicResource) -> AccessPolicy:
@@ -349,7 +348,7 @@ def _fetch_and_merge_lists(reader: Reader, live: Live, policies: Raw) -> Live:
     )
 
 
-def _parse_rows(policy: Raw, name: str, make: Callable[[Raw], Row]) -> list[Row]:
+def _parse_rows[Row](policy: Raw, name: str, make: Callable[[Raw], Row]) -> list[Row]:
     return [make(as_map(row, name)) for row in as_list(policy.get(name), name)]
 
 

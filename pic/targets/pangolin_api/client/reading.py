@@ -11,7 +11,6 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import TypeVar
 from urllib.parse import quote
 
 from pic.core import wording
@@ -29,9 +28,8 @@ from pic.targets.pangolin_api.client.model import ENABLED, RULED, SSO, WHITELIST
 PAGE = 1000
 POLICY_ACTION = "getResourcePolicy"
 _ATTEMPTS = 3  # a list whose rows move between pages is read again
-Row = TypeVar("Row")
 # Returns the query for a page, by how many pages and how many rows have been read.
-Paging = Callable[[int, int], Mapping[str, str]]
+type Paging = Callable[[int, int], Mapping[str, str]]
 
 
 def fetch_dialect(connection: Connection) -> openapi.Dialect:
@@ -128,7 +126,7 @@ class Reader:
     refusals: Refusals = field(default_factory=Refusals, compare=False, repr=False)
     kept: dict[int, Memo] | None = field(default=None, compare=False, repr=False)
 
-    def make_resource_reader(self, row: PublicResource) -> "ResourceReader":
+    def make_resource_reader(self, row: PublicResource) -> ResourceReader:
         """Return a reader for one resource of the list, which sends no request twice."""
         own = Memo() if self.kept is None else self.kept.setdefault(row.id, Memo())
         return ResourceReader(
@@ -362,7 +360,7 @@ class Reader:
         emails = self._fetch_access_list(live, read_own_route, "emailWhiteList", parse.parse_email)
         return replace(live, emails=frozenset(emails))
 
-    def _fetch_access_list(
+    def _fetch_access_list[Row](
         self,
         live: Live,
         read_own_route: Callable[[], Sequence[Row]],
@@ -381,7 +379,7 @@ class Reader:
                     return self._fetch_inline_policy_list(live, name, parse_row)
             raise
 
-    def _fetch_inline_policy_list(
+    def _fetch_inline_policy_list[Row](
         self, live: Live, name: str, parse_row: Callable[[Raw], Row]
     ) -> list[Row]:
         """Read one list, such as `users`, from the inline policy of a resource."""
@@ -391,7 +389,7 @@ class Reader:
             0
         ]
 
-    def _fetch_members(
+    def _fetch_members[Row](
         self, name: str, action: str, parse_row: Callable[[Raw], Row]
     ) -> tuple[Row, ...]:
         """List roles or users. Before 1.18 they page by offset, and refuse the other form.
@@ -406,7 +404,7 @@ class Reader:
                 raise
         return self.fetch_paged_list(path, name, action, parse_row, _build_offset_query)
 
-    def fetch_paged_list(
+    def fetch_paged_list[Row](
         self,
         path: str,
         name: str,
@@ -421,7 +419,7 @@ class Reader:
 
         return self._read_through_cache(path, read_list)
 
-    def _read_pages(
+    def _read_pages[Row](
         self, path: str, name: str, action: str, parse_row: Callable[[Raw], Row], paging: Paging
     ) -> tuple[Row, ...]:
         """Read all pages of a list, and start over if the rows do not add up to its total."""
@@ -446,14 +444,14 @@ class Reader:
             " pic was reading it. Run pic again"
         )
 
-    def _read_through_cache(self, _path: str, read: Callable[[], Row], /) -> Row:
+    def _read_through_cache[Row](self, _path: str, read: Callable[[], Row], /) -> Row:
         """Return the result of `read`. Only a `CachingReader` caches it, by its path."""
         return read()
 
     def _send_get(self, path: str, query: Mapping[str, str] | None = None) -> ApiResponse:
         return self.connection.send("GET", path, query=query)
 
-    def _parse_rows(
+    def _parse_rows[Row](
         self, data: Raw, name: str, path: str, parse_row: Callable[[Raw], Row]
     ) -> tuple[list[Row], int]:
         """Return the parsed rows of one response, and how many rows the list has on all pages."""
@@ -466,7 +464,7 @@ class Reader:
             raise responses.make_malformed_error(f"GET {path}", str(error)) from error
         return rows, len(rows) if total is None else total
 
-    def fetch_rows(
+    def fetch_rows[Row](
         self, path: str, name: str, action: str, parse_row: Callable[[Raw], Row]
     ) -> list[Row]:
         """Return a list that comes in one response; `name` is its field there."""
@@ -485,7 +483,7 @@ class CachingReader(Reader):
 
     own: Memo = field(kw_only=True, compare=False, repr=False)
 
-    def _fetch_access_list(
+    def _fetch_access_list[Row](
         self,
         live: Live,
         read_own_route: Callable[[], Sequence[Row]],
@@ -498,7 +496,7 @@ class CachingReader(Reader):
                 return self._fetch_inline_policy_list(live, name, parse_row)
         return read_own_route()
 
-    def _read_through_cache(self, path: str, read: Callable[[], Row], /) -> Row:
+    def _read_through_cache[Row](self, path: str, read: Callable[[], Row], /) -> Row:
         """Read a path once: for all resources if it is the organisation's, else for this one."""
         memo = self.org_lists if path.startswith(self.org_path) else self.own
         return memo.read_once(path, read)
@@ -519,7 +517,7 @@ class ResourceReader(CachingReader):
 
     row: PublicResource = field(kw_only=True)
 
-    def make_resource_reader(self, row: PublicResource) -> "ResourceReader":
+    def make_resource_reader(self, row: PublicResource) -> ResourceReader:
         """Return a reader for a row of the same resource, which keeps the responses so far."""
         return replace(self, row=row)
 

@@ -16,7 +16,7 @@ from pic.targets.pangolin_api.client.client import Client
 _FEW = 2  # so many are looked at one by one
 _MANY = 16  # so many removals do not wait for more
 
-Verifications = Mapping[ResourceId, Future[None]]
+type Verifications = Mapping[ResourceId, Future[None]]
 
 
 class Removals:

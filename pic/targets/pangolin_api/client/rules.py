@@ -21,8 +21,10 @@ _ACCEPT = "ACCEPT"
 _DROP = "DROP"
 _PASS = "PASS"  # noqa: S105 - an action of a rule
 
-LiveRule = tuple[int, PangolinRule]  # the id of a rule, and the rule
-Pairs = tuple[tuple[int, LiveRule], ...]  # positions among the wanted rules, with the live ones
+type LiveRule = tuple[int, PangolinRule]  # the id of a rule, and the rule
+type Pairs = tuple[
+    tuple[int, LiveRule], ...
+]  # positions among the wanted rules, with the live ones
 
 
 @dataclass(frozen=True, slots=True)

@@ -75,7 +75,7 @@ _RULES = (
     PangolinRule(4, "DROP", "ASN", "AS64500"),
     PangolinRule(5, "DROP", "PATH", "/*"),
 )
-Fields = Mapping[str, Any]
+type Fields = Mapping[str, Any]
 _OFF_AND_ON: tuple[Fields, ...] = ({"enabled": False}, {"enabled": True})
 _BLOCK_AND_LIFT: tuple[Fields, ...] = ({"block": True}, {"block": False})
 

@@ -13,7 +13,6 @@ before the login: `ACCEPT` opens, `DROP` closes, `PASS` asks for the login.
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
-from typing import TypeVar
 
 from pic.core.json_values import Raw
 from pic.model.access_control.access import build_header_rows
@@ -41,7 +40,6 @@ from pic.targets.pangolin_api.client.model import (
 from pic.targets.pangolin_api.client.openapi import Dialect
 
 _NONE: frozenset[str] = frozenset()
-Member = TypeVar("Member", int, str)
 
 
 @dataclass(frozen=True, slots=True)
@@ -590,7 +588,7 @@ def _build_rule_deletion(rule_id: int) -> WriteStep:
     return WriteStep("DELETE", f"/rule/{rule_id}", "deleteResourceRule")
 
 
-def _choose_members_to_send(
+def _choose_members_to_send[Member: (int, str)](
     live: frozenset[Member], wanted: frozenset[Member] | None, *, before: bool
 ) -> frozenset[Member] | None:
     """Return the list of roles or users to send in one phase; None if no request is needed.

@@ -120,7 +120,7 @@ class ResourceUpdate:
             self._route_pause = earlier.routes
         try:
             self._send_with_retries()
-        except (GoneError, GivenUpError, NotInForceError):
+        except GoneError, GivenUpError, NotInForceError:
             raise
         except PangolinError as error:
             outcome = ""

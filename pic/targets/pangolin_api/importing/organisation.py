@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
-from typing import TypeVar
 
 from pic.model.access_control.access import Access
 from pic.model.pass_through import OPTIONS, OptionValues
@@ -18,7 +17,6 @@ from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
 from pic.targets.pangolin_api.host_reading import ApiHostReader
 from pic.targets.pangolin_api.needs import Needs
 
-Row = TypeVar("Row")
 # How many resources are read between two lines of progress.
 BATCH = 100
 # Asks for every option, such as the Host header. Options come with the resource itself, so they
@@ -64,7 +62,7 @@ def read(
     reader = replace(reading.open_reader(settings, environment, None), kept={})
     unread: dict[str, str] = {}
 
-    def fetch_optional_list(
+    def fetch_optional_list[Row](
         title: str, read_list: Callable[[], tuple[Row, ...]]
     ) -> tuple[Row, ...]:
         """Return a list of Pangolin. If it is refused, note why in `unread` and return no rows."""

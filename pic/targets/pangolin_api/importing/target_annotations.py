@@ -9,7 +9,7 @@ from pic.settings.field import Scheme
 from pic.settings.parse import Settings
 
 # Annotations without their prefix. One whose value is empty or false is left out.
-Values = Mapping[str, object]
+type Values = Mapping[str, object]
 SCHEMES: Mapping[str | None, Scheme] = {scheme.value: scheme for scheme in Scheme}
 _EXPRESSION = "ImplementationSpecific"
 

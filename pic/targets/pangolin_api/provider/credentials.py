@@ -17,7 +17,7 @@ from pic.model.resource_types import CREDENTIAL_IDS
 
 STAMPS = "locks"
 # The id that Pangolin has given each credential, by the name of the credential.
-Ids = Mapping[str, int]
+type Ids = Mapping[str, int]
 
 
 def parse_stamps(properties: Raw) -> dict[str, str]:

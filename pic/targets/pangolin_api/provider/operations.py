@@ -50,7 +50,7 @@ from pic.targets.pangolin_api.provider import (
 )
 
 # Takes the name of a credential and its stamp, and returns the value from the Secret.
-ReadSecret = Callable[[str, str], CredentialValue]
+type ReadSecret = Callable[[str, str], CredentialValue]
 
 
 class SharedClient:

@@ -8,7 +8,6 @@ import asyncio
 import json
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from typing import TypeVar
 
 from pulumi.provider.experimental import provider as sdk
 
@@ -25,13 +24,12 @@ from pic.targets.pangolin_api.provider import inputs, operations, resource
 from pic.targets.pangolin_api.provider.operations import ReadSecret, SharedClient
 
 # Connects to the organisation that the engine configured.
-Connect = Callable[[ApiServer], Client]
+type Connect = Callable[[ApiServer], Client]
 # Takes a kubeconfig and a context, and returns the function that reads Secrets in that cluster.
-OpenSecrets = Callable[[str, str], ReadSecret]
+type OpenSecrets = Callable[[str, str], ReadSecret]
 # The most threads. The client has four requests in flight. Further calls wait inside the client,
 # where they share reads and pauses. The engine decides how many calls come at once.
 _CALLS = 4096
-T = TypeVar("T")
 
 
 class PangolinProvider(sdk.Provider):
@@ -184,7 +182,7 @@ class PangolinProvider(sdk.Provider):
         self._is_cancelled = True
         await asyncio.to_thread(self._threads.shutdown)
 
-    async def _run_in_thread(self, work: Callable[[SharedClient], T]) -> T:
+    async def _run_in_thread[T](self, work: Callable[[SharedClient], T]) -> T:
         """Run blocking work with the client in a thread, and return its result.
 
         Raises:

@@ -21,7 +21,7 @@ from pic.targets.pihole.client.v6_session import Session
 PASSWORD = credentials.PIHOLE_PASSWORD
 TOKEN = credentials.PIHOLE_TOKEN
 
-Environment = Mapping[str, str]
+type Environment = Mapping[str, str]
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,7 +166,7 @@ class PiholeContents:
     """
 
     records: tuple[LiveRecord, ...]
-    shadows: Mapping[str, str] = field(default_factory=dict)
+    shadows: Mapping[str, str] = frozendict()
 
 
 def read_contents(

@@ -24,8 +24,8 @@ RETRY_AFTER = 60  # seconds
 ROUNDS = 3
 
 
-Addresses = dict[str, set[str]]
-Failures = dict[RecordEdit, PiholeError]
+type Addresses = dict[str, set[str]]
+type Failures = dict[RecordEdit, PiholeError]
 
 
 class DnsLocal:

@@ -13,7 +13,7 @@ only for an edit that says so. Every other line is foreign, and stays as it is, 
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from pic.core import wording
 from pic.core.errors import PiholeError
@@ -32,7 +32,7 @@ from pic.targets.pihole.client.lines import (
 )
 from pic.targets.pihole.client.protocol import RecordEdit, make_invalid_error
 
-Key = tuple[str, Family]
+type Key = tuple[str, Family]
 
 PREFIX = "k8s:"
 SHOWN = 8  # characters of an id in a marker
@@ -111,7 +111,7 @@ class Merged:
 
     lines: tuple[str, ...]
     changes: tuple[LineChange, ...] = ()
-    refusals: Mapping[RecordEdit, PiholeError] = field(default_factory=dict)
+    refusals: Mapping[RecordEdit, PiholeError] = frozendict()
 
 
 def make_rules(cluster_id: str, stack_id: str, *, take_over: TakeOver = TakeOver.NONE) -> Rules:

@@ -7,7 +7,7 @@ new names of one address share lines as well.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from pic.core.errors import PiholeError
 from pic.targets.pihole.client import hosts_lines
@@ -58,7 +58,7 @@ class EditLines:
 
     puts: tuple[Put, ...]
     deletes: tuple[tuple[str, tuple[LineChange, ...]], ...] = ()
-    refusals: Mapping[RecordEdit, PiholeError] = field(default_factory=dict)
+    refusals: Mapping[RecordEdit, PiholeError] = frozendict()
 
 
 def compute_body_size(lines: Sequence[str]) -> int:

@@ -24,7 +24,7 @@ HOSTS_PATH = "/api/config/dns/hosts"
 # another program undoes.
 MAX_WRITES = 4
 
-Failures = dict[RecordEdit, PiholeError]
+type Failures = dict[RecordEdit, PiholeError]
 CNAMES = "dns.cnameRecords"
 LINES = "misc.dnsmasq_lines"
 

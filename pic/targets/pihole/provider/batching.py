@@ -12,17 +12,15 @@ from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
-from typing import TypeVar
 
 from pic.core.errors import FailureClass, PicError, PiholeError
 from pic.model.resources import LiveRecord
 from pic.targets.base import INTERRUPTED
 from pic.targets.pihole.client.protocol import LocalRecords, RecordEdit
 
-Owned = frozenset[str]
-OpenHosts = Callable[[Owned], AbstractContextManager[LocalRecords]]
-Records = tuple[LiveRecord, ...]
-T = TypeVar("T")
+type Owned = frozenset[str]
+type OpenHosts = Callable[[Owned], AbstractContextManager[LocalRecords]]
+type Records = tuple[LiveRecord, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -185,7 +183,7 @@ class Batcher:
         for request, result in zip(batch, results, strict=True):
             request.settle(result)
 
-    async def _run_in_thread(self, work: Callable[[], T]) -> T:
+    async def _run_in_thread[T](self, work: Callable[[], T]) -> T:
         return await asyncio.get_running_loop().run_in_executor(self._thread, work)
 
 

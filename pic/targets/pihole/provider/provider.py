@@ -23,7 +23,7 @@ from pic.targets.pihole.provider import provider_config, resource
 from pic.targets.pihole.provider.batching import Batcher, Owned, Window
 
 # Opens a session with the settings and the cluster id that the engine configured.
-OpenSession = Callable[[Settings, str, Owned], AbstractContextManager[LocalRecords]]
+type OpenSession = Callable[[Settings, str, Owned], AbstractContextManager[LocalRecords]]
 
 
 class PiholeProvider(sdk.Provider):

@@ -112,7 +112,7 @@ def test_an_added_rule_admits_nobody_new_and_hides_no_exception():
         added_count += len(rules) > len(written)
         before, after = measure_reach(written), measure_reach(rules)
         assert meant_rules.select_written_rules(rules) == written
-        assert all(map(int.__le__, after, before)), rules
+        assert all(map(int.__le__, after, before, strict=True)), rules
         assert list_used_allows(written) == list_used_allows(rules), rules
     assert added_count > 100
 

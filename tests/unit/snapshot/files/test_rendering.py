@@ -29,7 +29,7 @@ def program(folder: Path, name: str, script: str) -> None:
     file.chmod(0o755)
 
 
-def only(*names: str) -> "Rendering":
+def only(*names: str) -> Rendering:
     return Rendering(Tool.KUSTOMIZE, find=lambda name: f"/bin/{name}" if name in names else None)
 
 

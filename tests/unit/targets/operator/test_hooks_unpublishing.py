@@ -1,13 +1,8 @@
 """Tests that a host is blocked in Pangolin before its object is deleted."""
 
-import asyncio
-import contextlib
-from collections.abc import Callable
-
 import pytest
 
 from pic.cluster.listing import StatusError
-from pic.core.json_values import Raw
 from pic.engine.declare.hooks import Hooks
 from pic.model.names import STACK_LABEL
 from pic.planning.ownership.owner_kinds import Ownership
@@ -116,21 +111,6 @@ def test_without_the_confirmation_of_the_operator_nothing_is_deleted(
 
     assert says(str(before_delete(cluster)), *UNCONFIRMED)
     assert cluster.requests == [BLOCKING]
-
-
-def test_a_request_that_swallows_a_cancellation_does_not_wait_for_ever() -> None:
-    async def stubborn(job: Callable[[], Raw | None]) -> Raw | None:
-        with contextlib.suppress(asyncio.CancelledError):
-            await asyncio.sleep(0.01)
-        return job()
-
-    cluster = Cluster({"status": "Error", "observedGeneration": 2})
-    unpublisher = operator_hooks.Unpublisher(cluster, OBJECT_PATH, "prod/pic-web", stubborn, 0.05)
-
-    with pytest.raises(RuntimeError) as caught:
-        asyncio.run(unpublisher.block_host(cluster.body({})))
-
-    assert says(caught.value, *UNCONFIRMED)
 
 
 def test_an_older_crd_cannot_block_a_host_so_its_object_stays() -> None:

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine
-from typing import Any, TypeVar
+from typing import Any
 
 import pytest
 
@@ -13,7 +13,6 @@ from pic.targets.pihole.provider.batching import WIDE, Batcher, Window, choose_w
 from tests.support.pihole import MemoryPihole
 from tests.support.wording import says
 
-T = TypeVar("T")
 LONG_IDLE = Window(idle=60)
 
 
@@ -21,7 +20,7 @@ def put(host: str, ip: str = "10.0.0.1") -> RecordEdit:
     return RecordEdit(host, Family.A, ip)
 
 
-def with_batcher(
+def with_batcher[T](
     pihole: MemoryPihole, act: Callable[[Batcher], Awaitable[T]], window: Window | None = LONG_IDLE
 ) -> T:
     async def run() -> T:
@@ -35,7 +34,7 @@ def with_batcher(
     return asyncio.run(run())
 
 
-async def together(*calls: Coroutine[Any, Any, T]) -> list[T | BaseException]:
+async def together[T](*calls: Coroutine[Any, Any, T]) -> list[T | BaseException]:
     return await asyncio.gather(*calls, return_exceptions=True)
 
 
