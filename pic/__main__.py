@@ -5,6 +5,9 @@ import os
 import signal
 import sys
 
+# Lazy, because the imports make many objects, and take long enough for a signal to arrive.
+lazy from pic.cli.main import main
+
 
 def run() -> int:
     """Run the command line of this process, and return its exit code."""
@@ -13,8 +16,6 @@ def run() -> int:
     gc.disable()
     try:
         _accept_signals()
-        from pic.cli.main import main  # noqa: PLC0415 - the imports make many objects
-
         code = main()
     except KeyboardInterrupt:
         # It came before the verb began, so there is nothing to report.

@@ -15,14 +15,13 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
-from typing import IO, TYPE_CHECKING
+from typing import IO
+
+lazy from semver import VersionInfo
 
 from pic.backend import installation, passphrase, stop_requests
 from pic.core import file_variables, process_group, wording
 from pic.core.errors import EngineError
-
-if TYPE_CHECKING:
-    from semver import VersionInfo
 
 type OnOutput = Callable[[str], object]
 
@@ -81,8 +80,6 @@ class Command:
     @cached_property
     def version(self) -> VersionInfo | None:
         """The version of the CLI."""
-        from semver import VersionInfo  # noqa: PLC0415 - only some runs need it
-
         with contextlib.suppress(ValueError, subprocess.TimeoutExpired):
             result = subprocess.run(
                 [self.command, "version"], capture_output=True, text=True, check=False, timeout=60

@@ -6,8 +6,10 @@ import shutil
 import subprocess
 from collections.abc import Mapping
 from http.client import HTTPException
-from importlib import metadata
 from pathlib import Path
+lazy from importlib import metadata
+
+lazy from pulumi import automation
 
 from pic.core import file_variables, wording
 from pic.core.errors import EngineError
@@ -73,8 +75,6 @@ def install_cli(environment: Mapping[str, str]) -> str:
     Raises:
         EngineError: The installer failed.
     """
-    from pulumi import automation  # noqa: PLC0415 - a fifth of a second to import
-
     root = get_pulumi_home(environment).absolute() / "versions" / metadata.version("pulumi")
     try:
         return automation.PulumiCommand.install(root=str(root)).command

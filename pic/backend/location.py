@@ -11,6 +11,7 @@ from pathlib import Path
 from pic.backend import stores
 from pic.core import text_files
 from pic.settings import project_file
+lazy from pic.backend import installation
 
 # With PULUMI_CREDENTIAL_STORE, the file of the login has this key, and only the CLI can read it.
 _ENCRYPTED = "$pulumiSecureStore"
@@ -65,8 +66,6 @@ def _read_login(environment: Mapping[str, str]) -> Mapping[str, object]:
 @cache
 def _run_whoami(root: Path, variables: frozenset[tuple[str, str]], _login: str) -> str:
     """Return the backend that the CLI names; empty if it fails. A new `_login` asks again."""
-    from pic.backend import installation  # noqa: PLC0415 - keeps the watcher small
-
     environment = dict(variables, PULUMI_SKIP_UPDATE_CHECK="true")
     cli = installation.find_cli(environment)
     if not cli:

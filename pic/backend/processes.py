@@ -6,6 +6,7 @@ the boot, which no change of the time changes. Only Linux tells these (see proc(
 """
 
 import os
+import sys
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -13,6 +14,10 @@ from enum import Enum
 from pathlib import Path
 
 from pic.core.clock import read_boot_clock
+
+# Only macOS installs it.
+if sys.platform == "darwin":
+    lazy import psutil
 
 PROC = Path("/proc")
 _CLI = "pulumi"
@@ -123,16 +128,13 @@ def read_cli_arguments() -> Sequence[str] | None:
 
 
 def _read_cli_arguments_without_proc() -> Sequence[str] | None:
-    try:
-        import psutil  # noqa: PLC0415 - only macOS installs it, and an older project may lack it
-    except ImportError:
-        return None
-    with suppress(psutil.Error, OSError):
-        process = psutil.Process().parent()
-        while process is not None:
-            if _is_cli_name(process.name()):
-                return tuple(process.cmdline()[1:]) or None
-            process = process.parent()
+    if sys.platform == "darwin":
+        with suppress(psutil.Error, OSError):
+            process = psutil.Process().parent()
+            while process is not None:
+                if _is_cli_name(process.name()):
+                    return tuple(process.cmdline()[1:]) or None
+                process = process.parent()
     return None
 
 

@@ -15,6 +15,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, Protocol
 from urllib.parse import SplitResult, parse_qsl, unquote, urlsplit
+lazy import pwd
 
 from pic.core import file_variables
 from pic.core.errors import EngineError
@@ -294,8 +295,6 @@ def _expand_path(path: str, root: Path) -> Path:
 
 
 def _find_home() -> Path:
-    import pwd  # noqa: PLC0415 - Windows does not have it
-
     try:
         return Path(pwd.getpwuid(os.getuid()).pw_dir)
     except KeyError:  # a container may run as a user that has no entry

@@ -16,11 +16,12 @@ from pic.core import logs, wording
 from pic.core.errors import RefusedError, SettingsError
 from pic.core.logs import LogFormat
 from pic.model import names
-from pic.run import projects, stack_config
-from pic.run.stack_config import StackConfig
-from pic.settings import project_file
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.stack_file import list_stacks
+lazy from pic.cli import component, foreign
+lazy from pic.run import projects, stack_config
+lazy from pic.run.stack_config import StackConfig
+lazy from pic.settings import project_file
 
 if TYPE_CHECKING:
     from pic.cli.component import Chosen
@@ -172,8 +173,6 @@ def load_stack(
 
 def _find_offline_stack(options: argparse.Namespace, environment: Mapping[str, str]) -> str | None:
     """Return the project's only stack; None if a plan from files takes the default settings."""
-    from pic.cli import foreign  # noqa: PLC0415 - keeps the watcher small
-
     if problem := projects.describe_wrong_folder(Path.cwd()):
         print_message(options, f"no stack's settings were read; {problem}")
         return None
@@ -207,8 +206,6 @@ def _choose_component(
     options: argparse.Namespace, environment: Mapping[str, str], *, offline: bool
 ) -> Chosen | None:
     """Return the component that a verb is about; None if it is about a stack file, or no stack."""
-    from pic.cli import foreign  # noqa: PLC0415 - keeps the watcher small
-
     project = foreign.read_project(Path.cwd())
     if project is None:
         if options.exposure:
@@ -224,8 +221,6 @@ def _choose_component(
         if has_file:
             return None
         raise SettingsError([foreign.describe_unsupported_verb(project, options.verb)])
-    from pic.cli import component  # noqa: PLC0415 - only such a project needs the state
-
     return (component.choose_if_any if has_file else component.choose)(
         project, options, environment
     )
@@ -265,8 +260,6 @@ def _refuse_foreign_project(options: argparse.Namespace) -> None:
     try:
         project_file.refuse_foreign(Path.cwd())
     except RefusedError as error:
-        from pic.cli import foreign  # noqa: PLC0415 - keeps the watcher small
-
         if project := foreign.read_project(Path.cwd()):
             raise RefusedError(foreign.describe_unsupported_verb(project, options.verb)) from error
         raise

@@ -15,6 +15,8 @@ from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsErr
 from pic.core.json_values import MalformedError, Raw, as_list, as_map, as_str
 from pic.run import stack_config
 from pic.run.stack_config import StackConfig
+lazy from pic.backend.command import Command
+lazy from pic.engine.drive.engine import Engine
 
 
 class AbsentError(SettingsError):
@@ -97,8 +99,6 @@ def _read_selected_stack(root: Path, environment: Mapping[str, str]) -> str:
     """Return the stack that the Pulumi CLI would take, or else the only one."""
     if named := environment.get("PULUMI_OPTION_STACK") or environment.get("PULUMI_STACK"):
         return named
-    from pic.backend.command import Command  # noqa: PLC0415 - it needs Unix
-
     quiet = {"PULUMI_SKIP_UPDATE_CHECK": "true"}
     result = Command(environment).run(["stack", "ls", "--json"], str(root), quiet)
     problem = "Pulumi cannot list the stacks of this project"
@@ -120,9 +120,6 @@ def _read_selected_stack(root: Path, environment: Mapping[str, str]) -> str:
 
 
 def _read_state(project: Project, stack: str, environment: Mapping[str, str]) -> Raw:
-    from pic.backend.command import Command  # noqa: PLC0415 - these need Unix
-    from pic.engine.drive.engine import Engine  # noqa: PLC0415
-
     url = location.find_backend_url(project.root, environment)
     *qualifiers, short = stack.split("/")
     # In a folder or a bucket, the reader of checkpoints takes a short name for one of project pic.

@@ -6,8 +6,8 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from pic.core import logs
 from pic.core.errors import FailedError, PicError
+lazy from pic.core import logs
 
 
 class LoggedError(FailedError):

@@ -7,11 +7,12 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.cli import naming
-from pic.core import command_name, credentials, pod_wording, wording
+from pic.core import command_name, credentials, wording
 from pic.core.remedies import Approve, Remedy
 from pic.core.wording import CHART_VARIABLE, VARIABLES_VARIABLE, WATCHER_VARIABLE, Renderer
-from pic.settings import project_file
 from pic.settings.stack_file import list_stacks, shorten_stack_name
+lazy from pic.core import pod_wording
+lazy from pic.settings import project_file
 
 # Without these overrides, a command would find other hosts, and so accept no digest.
 _REPEATED = re.compile(r"(pic:)?(stackId|takeOver)=[\w.,:-]+")

@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from pic.cluster import credentials, endpoint, kubeconfig
+from pic.cluster import endpoint, kubeconfig
 from pic.cluster.endpoint import ServerAccess
 from pic.cluster.pinned import (
     Pinned,
@@ -22,6 +22,7 @@ from pic.cluster.pinned import (
 from pic.core import named_files, wording
 from pic.core.errors import ClusterError
 from pic.settings.parse import Settings
+lazy from pic.cluster import credentials
 
 SERVICE_ACCOUNT = Path("/var/run/secrets/kubernetes.io/serviceaccount")
 IN_CLUSTER = "in-cluster"  # the name of the context that stands for a service account

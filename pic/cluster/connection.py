@@ -18,7 +18,6 @@ from typing import Protocol
 
 from pic.cluster import endpoint
 from pic.cluster.access import SERVICE_ACCOUNT, ClusterAccess, resolve_access
-from pic.cluster.credentials import MALFORMED_URL
 from pic.cluster.endpoint import ServerAccess
 from pic.cluster.pinned import make_no_access_error
 from pic.core import http, wording
@@ -27,6 +26,7 @@ from pic.core.http import Timeouts
 from pic.core.json_values import Raw, as_str
 from pic.model.register import format_time
 from pic.settings.parse import Settings
+lazy from pic.cluster.credentials import MALFORMED_URL
 
 TIMEOUTS = Timeouts()
 # Bytes of a response. A page has 500 objects, etcd takes 1.5 MiB for each, and JSON may write a

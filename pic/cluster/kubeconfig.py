@@ -11,6 +11,8 @@ import subprocess
 import sys
 from collections.abc import Mapping
 
+lazy from kubernetes import client, config
+
 from pic.cluster.pinned import WRONG_FORM, Pinned, make_file_error, make_no_access_error
 from pic.core import yaml_text
 from pic.core.errors import ClusterError
@@ -29,9 +31,6 @@ def fetch_authorization(pinned: Pinned) -> str:
 
 
 def _fetch_with_client(text: str) -> str:
-    # The import takes a fifth of a second and 20 MB, and no other user needs it.
-    from kubernetes import client, config  # noqa: PLC0415
-
     configuration = client.Configuration()
     try:
         config.load_kube_config_from_dict(  # type: ignore[no-untyped-call]

@@ -18,7 +18,7 @@ PicError
 from collections.abc import Sequence
 from enum import Enum
 
-from pic.core.remedies import Remedy
+lazy from pic.core.remedies import Remedy
 
 
 class FailureClass(Enum):

@@ -22,7 +22,7 @@ from urllib.parse import unquote_to_bytes, urljoin, urlsplit
 
 import urllib3
 from urllib3 import connection, exceptions
-from urllib3.util.ssl_ import create_urllib3_context
+lazy from urllib3.util.ssl_ import create_urllib3_context
 
 from pic.core.json_values import Raw
 

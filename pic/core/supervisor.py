@@ -24,6 +24,7 @@ import os
 import signal
 import sys
 import time
+lazy import subprocess
 
 PR_SET_PDEATHSIG = 1
 PR_SET_CHILD_SUBREAPER = 36
@@ -231,8 +232,6 @@ class ProcessTree:
 
 def read_process_table() -> Table:
     """Return the running processes of this machine; none if ps cannot run."""
-    import subprocess  # noqa: PLC0415 - slow to import, and Linux does without it
-
     table: Table = {}
     with contextlib.suppress(OSError):
         # In a group of its own, so that a SIGINT for the program does not cut the list short.

@@ -10,6 +10,8 @@ import json
 import re
 from collections.abc import Callable, Mapping, Sequence
 
+lazy from tabulate import tabulate
+
 
 def is_visible(text: str) -> bool:
     """Say whether a reader sees every character of a text; a line break is not visible."""
@@ -125,8 +127,6 @@ def render_table(rows: Sequence[Row], width: int = 0) -> str:
             nothing, and then the widest columns are wrapped, times and hosts last. With 0
             nothing is left out or wrapped, so that each row is one line for grep and the like.
     """
-    from tabulate import tabulate  # noqa: PLC0415 - a deployment prints no table
-
     if not rows:
         return ""
     limits = None

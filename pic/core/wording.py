@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 from typing import ClassVar, Self, assert_never
 
 from pic.core import credentials
-from pic.core.remedies import (
+lazy from pic.core.remedies import (
     Adopt,
     Approve,
     CreateSite,

@@ -3,6 +3,8 @@
 import re
 from functools import lru_cache
 
+lazy import re2
+
 # No text in UTF-8 has this byte, so it comes after each of them.
 LAST_BYTE = b"\xff"
 _ANY_PATH = (b"", LAST_BYTE)
@@ -21,8 +23,6 @@ def compute_bounds(expression: str) -> tuple[bytes, bytes]:
     """
     if not _is_anchored(expression):
         return _ANY_PATH
-    import re2  # noqa: PLC0415 - few paths are expressions
-
     options = re2.Options()
     # Without this, RE2 also writes each error to standard error.
     options.log_errors = False

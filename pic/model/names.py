@@ -7,13 +7,13 @@ import hashlib
 import ipaddress
 import re
 from functools import lru_cache
-from typing import TYPE_CHECKING
 from uuid import NAMESPACE_URL, uuid5
 
-from pic.core.text import describe_unfilled, make_visible
+lazy import idna
+lazy from idna import uts46data  # noqa: F401 - for `lazy_imports`: idna imports it at the first use
+lazy from publicsuffixlist import PublicSuffixList
 
-if TYPE_CHECKING:
-    from publicsuffixlist import PublicSuffixList
+from pic.core.text import describe_unfilled, make_visible
 
 STACK_LABEL = "pic.ingress.k8s.io/stack"
 # Stacks with the same name have different ids. Objects of the first release, before 0.1.0, do not
@@ -247,8 +247,6 @@ def _encode_idna(host: str) -> str:
     Raises:
         UnusableHostError: IDNA does not allow the name.
     """
-    import idna  # noqa: PLC0415 - few hosts need it
-
     try:
         return idna.encode(host, uts46=True, transitional=False, std3_rules=True).decode("ascii")
     except idna.IDNAError as error:
@@ -342,8 +340,6 @@ def find_registrable_domain(host: str) -> str:
 def _load_public_suffixes() -> PublicSuffixList:
     """Return the Public Suffix List, which says that `co.uk` is a suffix, for example."""
     # The list is parsed only if a host needs it: one below a verified domain does not.
-    from publicsuffixlist import PublicSuffixList  # noqa: PLC0415
-
     return PublicSuffixList()
 
 

@@ -3,7 +3,9 @@
 import argparse
 from collections.abc import Sequence
 
+from pic.core import lazy_imports
 from pic.package.provider import PackageServicer
+from pic.targets import registry
 from pic.targets.base import serving
 
 
@@ -13,6 +15,9 @@ def main(argv: Sequence[str]) -> None:
     parser.add_argument("engine")
     parser.add_argument("--tracing")
     engine = parser.parse_known_args(argv)[0].engine
+    for name in registry.ENTRIES:
+        registry.load_target(name)
+    lazy_imports.resolve_names()
     serving.run_servicer(
         PackageServicer(serving.read_provider_version(), engine), _ignore_cancellation
     )

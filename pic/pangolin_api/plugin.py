@@ -11,6 +11,7 @@ if __name__ == "__main__":
 from pic.backend import processes
 from pic.core import pod_wording, wording
 from pic.engine.drive import selection
+from pic.pangolin_api.secrets import Secrets
 from pic.targets.base import serving
 from pic.targets.pangolin_api.client.client import ApiServer, Client, connect
 from pic.targets.pangolin_api.client.model import CredentialValue
@@ -31,9 +32,6 @@ def make_secrets_opener(environment: Mapping[str, str]) -> OpenSecrets:
     """Return a function that leads to the Secrets of a cluster."""
 
     def open_secrets(kubeconfig: str, context: str) -> ReadSecret:
-        # Only a stack with pic:readSecrets needs the client of the cluster.
-        from pic.pangolin_api.secrets import Secrets  # noqa: PLC0415
-
         secrets = Secrets(kubeconfig, context, environment)
 
         def read_credential(credential: str, stamp: str) -> CredentialValue:

@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from threading import Lock
 
 from pic.cluster import connection, secrets
+from pic.cluster.access import resolve_access
 from pic.core.errors import FailureClass, PangolinError, PicError
 from pic.engine.drive import private_kubeconfig
 from pic.model.access_control.secrets import Stamp
@@ -46,5 +47,6 @@ class Secrets:
                 if private_kubeconfig.is_content(path):
                     path = str(stack.enter_context(private_kubeconfig.write_temporary_file(path)))
                 settings = Settings(kubeconfig=path, context=self._context)
-                self._transport = connection.connect(settings, self._environment)
+                access = resolve_access(settings, self._environment, in_subprocess=True)
+                self._transport = connection.connect_to_cluster(access)
             return self._transport

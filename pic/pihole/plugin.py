@@ -12,6 +12,7 @@ if __name__ == "__main__":
 from pic.core import pod_wording, wording
 from pic.settings.parse import Settings
 from pic.targets.base import serving
+from pic.targets.pihole.client import connect
 from pic.targets.pihole.client.protocol import LocalRecords
 from pic.targets.pihole.provider.batching import Owned, choose_window
 from pic.targets.pihole.provider.provider import OpenSession, PiholeProvider
@@ -23,9 +24,6 @@ def make_session_opener(environment: Mapping[str, str]) -> OpenSession:
     def open_session(
         settings: Settings, cluster_id: str, owned: Owned
     ) -> AbstractContextManager[LocalRecords]:
-        # A preview or a run without records never loads the client.
-        from pic.targets.pihole.client import connect  # noqa: PLC0415
-
         return connect.open_session(settings, cluster_id, environment, owned)
 
     return open_session

@@ -9,7 +9,6 @@ from pic.model.plan import OutsideExposure, Plan
 from pic.model.register import RegisterStatus
 from pic.planning.decision_log import DecisionLog, FullDecisionLog
 from pic.planning.guard import refusals as guard
-from pic.planning.guard.findings.withdrawal import is_withdrawn_by_one_source
 from pic.planning.sources import unknown_class
 from pic.planning.sources.files import make_unreviewed_warning
 from pic.report.layout.blocks import Block
@@ -21,6 +20,7 @@ from pic.run.run_context import RunContext, gather_context
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
 from pic.settings.stack_file import PROJECT
+lazy from pic.planning.guard.findings.withdrawal import is_withdrawn_by_one_source
 
 _UNREAD_REGISTER = (RegisterStatus.ABSENT, RegisterStatus.FORBIDDEN)
 

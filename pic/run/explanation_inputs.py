@@ -17,12 +17,12 @@ from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.planning.explain.steps import LinkResult, downgrade_to_unchecked
 from pic.planning.guard.refusals import list_refusals
-from pic.run import published_status
 from pic.run.run_context import RunContext, gather_context, read_in_detail
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
 from pic.run.status_checks import records
 from pic.settings.kinds import RESOURCE, SERVICE
+lazy from pic.run import published_status
 
 
 @dataclass(frozen=True)

@@ -24,9 +24,9 @@ from pic.planning.sources import annotations
 from pic.report.layout.blocks import Block, format_section, format_sentence
 from pic.run import prediction
 from pic.run.run_context import RunContext
-from pic.run.status_checks.rows import list_risky_rows
 from pic.targets import registry as targets
 from pic.targets.base.interface import StatusRequest
+lazy from pic.run.status_checks.rows import list_risky_rows
 
 LOST = "has lost access without its replacement"
 _UNVERIFIED = "not known to be protected"

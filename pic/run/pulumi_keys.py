@@ -19,6 +19,7 @@ from pic.model.reasons import Reason
 from pic.settings import misplaced, project_file, pulumi_yaml
 from pic.settings.parse import Settings
 from pic.settings.stack_file import FOLDER, shorten_stack_name
+lazy from pic.cluster import access
 
 CONTEXT = "kubernetes:context"
 KUBECONFIG = "kubernetes:kubeconfig"
@@ -93,8 +94,6 @@ def compare_keys(
     """Return a warning for each key that is not known to agree with pic. This sends no request."""
     if not keys:
         return ()
-    from pic.cluster import access  # noqa: PLC0415 - a run on files needs no HTTP library
-
     try:
         used = access.resolve_access(settings, environment).pinned
     except ClusterError:

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import NoReturn, Protocol
 
-from pic.cluster import listing, secrets
+from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.core.errors import ClusterError
 from pic.model.access_control.secrets import Secret
@@ -22,6 +22,8 @@ from pic.snapshot import assemble, failures
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 from pic.targets.base.interface import DetailRequest, HostReader, ReadTimeouts
+lazy from pic.cluster import secrets
+lazy from pic.snapshot.files import default_class
 
 
 @dataclass(frozen=True, slots=True)
@@ -165,8 +167,6 @@ def read_ingress_classes(raw: RawSnapshot, transport: Transport) -> RawSnapshot:
         classes = listing.list_objects(transport, listing.Listing(BY_NAME[INGRESS_CLASS]))
     except listing.ForbiddenError:
         return raw
-    from pic.snapshot.files import default_class  # noqa: PLC0415 - keeps the watcher small
-
     # Strip pic's annotations from the classes, because a deployment of this stack does not list
     # IngressClasses, and would not see them.
     bare = list(map(default_class.without_pic_annotations, classes))

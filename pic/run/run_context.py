@@ -7,7 +7,6 @@ the same plan for the same cluster.
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from pic.backend.state import StackState
 from pic.cluster.listing import Transport
 from pic.core import wording
 from pic.core.errors import SettingsError, TargetError
@@ -36,6 +35,7 @@ from pic.settings.parse import Settings
 from pic.settings.targets import CAPABILITIES
 from pic.targets import registry as targets
 from pic.targets.base.interface import Declaration
+lazy from pic.backend.state import StackState
 
 
 @dataclass(frozen=True, slots=True)

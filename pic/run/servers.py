@@ -4,10 +4,10 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from urllib.parse import parse_qsl, urlsplit
 
-from pic.backend import location
 from pic.cluster.listing import ApiTransport, Transport
 from pic.model.servers import Server, make_key, parse_host
 from pic.settings.other_sources import find_project_file
+lazy from pic.backend import location
 
 # Where the CLI keeps the state if it has a token and no other backend.
 _PULUMI_CLOUD = "https://api.pulumi.com"

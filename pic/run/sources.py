@@ -11,6 +11,7 @@ from pic.run.readers import DetailReader, Reading
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files.branch import Branch, Proposal, read_offline_snapshot, read_proposal
+lazy from pic.snapshot import snapshot_file
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,8 +55,6 @@ class Sources:
             change, and the cluster's raw objects without the files.
         """
         if self.snapshot:
-            from pic.snapshot import snapshot_file  # noqa: PLC0415 - it imports every target
-
             transport = readers.NO_CLUSTER
             detail_reader = readers.NO_DETAIL_READER
             unchanged = snapshot_file.read(self.snapshot, settings, sys.stdin.buffer)

@@ -13,12 +13,13 @@ from pic.model.names import make_label_value
 from pic.model.notices import Notice, Ref
 from pic.model.plan import Plan
 from pic.planning.ownership.owner_kinds import Ownership
-from pic.run import projects, pulumi_keys
+from pic.run import projects
 from pic.settings import other_sources
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import PROJECT, StackFile, list_stacks, shorten_stack_name
 from pic.settings.targets import TargetName
 from pic.targets import registry as targets
+lazy from pic.run import pulumi_keys
 
 if TYPE_CHECKING:
     from pic.backend.components import ComponentRecord

@@ -8,8 +8,8 @@ import json
 from collections.abc import Collection, Iterator, Mapping
 from pathlib import Path
 
-from pic.core import yaml_text
-from pic.core.yaml_text import YamlError
+lazy from pic.core import yaml_text
+lazy from pic.core.yaml_text import YamlError
 
 FOLDER = "stacks"
 # Pulumi puts the name of the project before the keys of its settings.

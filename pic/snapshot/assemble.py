@@ -43,6 +43,8 @@ from pic.snapshot import (
 from pic.snapshot.loose import find_listed_kind, get_api_group, get_map
 from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.pangolin import SCHEMA_TARGETS
+lazy from pic.snapshot.gateways import gateway_api
+lazy from pic.snapshot.proxies import traefik
 
 if TYPE_CHECKING:
     from pic.snapshot.files.manifests import Manifests  # the watcher reads no files
@@ -166,12 +168,8 @@ def _with_optional_kinds(parsed: Snapshot, reader: ObjectReader) -> Snapshot:
     """
     kinds = [kind for kind in KINDS if kind.name in reader.objects]
     if any(kind.source == HTTP_ROUTE for kind in kinds):
-        from pic.snapshot.gateways import gateway_api  # noqa: PLC0415 - keeps the watcher small
-
         parsed = gateway_api.with_gateway_objects(parsed, reader)
     if any(kind.group == TRAEFIK for kind in kinds):
-        from pic.snapshot.proxies import traefik  # noqa: PLC0415 - keeps the watcher small
-
         parsed = traefik.with_traefik_objects(parsed, reader)
     return parsed
 

@@ -43,6 +43,7 @@ from pic.planning.sources.foreign import foreign_annotations as foreign
 from pic.planning.sources.foreign.balancers import SOURCE_RANGES
 from pic.snapshot.loose import get_map, get_maps, get_str
 from pic.snapshot.strict import parse_list, parse_map, parse_maps
+lazy from pic.planning.hosts.public_ports import port_lists
 
 DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class"
 GATEWAY_LABEL = f"{names.GATEWAY_API}/gateway-name"
@@ -325,8 +326,6 @@ def parse_port_source(body: Raw) -> Ingress:
     Raises:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
-    from pic.planning.hosts.public_ports import port_lists  # noqa: PLC0415 - keeps the watcher small
-
     head = parse_source_metadata(body, names.SERVICE)
     entries = port_lists.parse(head.keywords["annotations"])
     ranges = parse_map(body, "spec").get(SOURCE_RANGES.removeprefix("spec."))

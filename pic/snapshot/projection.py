@@ -24,6 +24,7 @@ from pic.planning.sources.keys import SECRET_REFS
 from pic.settings import kinds
 from pic.snapshot import misplaced, parse, unused
 from pic.snapshot.loose import get_map, get_str
+lazy from pic.planning.hosts.proxies import traefik_rules
 
 type Projection = Callable[[object], object]
 ISTIO_TLS_MODE = "gateway.istio.io/tls-terminate-mode"
@@ -447,8 +448,6 @@ _ISTIO_RULE = _keep_open_map(
 
 
 def _redact_traefik_match(value: object) -> object:
-    from pic.planning.hosts.proxies import traefik_rules  # noqa: PLC0415 - keeps the watcher small
-
     return traefik_rules.redact_rule(value) if isinstance(value, str) else _keep_type(value)
 
 

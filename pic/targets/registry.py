@@ -96,10 +96,15 @@ def build_plan(  # noqa: PLR0913 - the parts of a request, and the log
     return planning.build(request, load_active_targets(settings), log)
 
 
+def name_host_target(settings: Settings) -> str:
+    """Return the name of the target that has the public hosts."""
+    names = named.select_active(settings.targets)
+    return next((name for name in names if CAPABILITIES[name].hosts), DEFAULT)
+
+
 def load_host_target(settings: Settings) -> Target:
     """Return the target that has the public hosts."""
-    names = named.select_active(settings.targets)
-    return load_target(next((name for name in names if CAPABILITIES[name].hosts), DEFAULT))
+    return load_target(name_host_target(settings))
 
 
 def resolve_ownership(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:

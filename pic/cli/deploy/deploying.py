@@ -34,6 +34,8 @@ from pic.run.plan_log import LogLine
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.run.survey import Readings, Survey, read_survey
+lazy from pic.engine.drive.engine import make_engine
+lazy from pic.run import protection_findings
 
 if TYPE_CHECKING:
     from pic.engine.drive.engine import Engine
@@ -87,8 +89,6 @@ class RunOutcome:
         """The findings in the survey from before the run."""
         if self.survey is None:
             return ()
-        from pic.run import protection_findings  # noqa: PLC0415 - the watcher's runs have no check
-
         return protection_findings.list_findings(
             self.survey.context, self.survey.objects, needs_answer=self.is_audit
         )
@@ -191,9 +191,6 @@ def read_and_plan(
         RefusedError: It is not the cluster of the stack.
         EngineError: There is no Pulumi CLI.
     """
-    # It needs Unix, and on Windows the verb has to load in order to say so.
-    from pic.engine.drive.engine import make_engine  # noqa: PLC0415
-
     stack, run_config = common.load_deployable_stack(options, environment)
     settings = run_config.settings
     steal_after = settings.lock_timeout if getattr(options, "steal_locks", False) else None

@@ -14,15 +14,17 @@ from pic.core.text import format_first_names, format_json, make_visible
 from pic.model.read_failures import ReadFailure, require_read
 from pic.model.serialise import Json
 from pic.planning.detail_levels import ReadMode
-from pic.report.plans import accounts, change_rows, markdown
-from pic.report.plans import review as reviews
+from pic.report.plans import accounts
 from pic.report.plans import text as text_report
-from pic.report.plans.review import Review
 from pic.report.plans.text import View
-from pic.run import comparison
-from pic.run.comparison import Comparison
 from pic.run.sources import Sources
 from pic.snapshot.files.branch import Branch, check_stdin
+lazy from pic.report import page
+lazy from pic.report.plans import change_rows, markdown
+lazy from pic.report.plans import review as reviews
+lazy from pic.report.plans.review import Review
+lazy from pic.run import comparison
+lazy from pic.run.comparison import Comparison
 
 # A job of GitHub Actions shows the Markdown in the file that this variable names.
 SUMMARY = "GITHUB_STEP_SUMMARY"
@@ -38,8 +40,6 @@ FORMATS: Mapping[str, Callable[[Review, View], str]] = {
 
 
 def _render_html(review: Review) -> str:
-    from pic.report import page  # noqa: PLC0415 - it loads a template library
-
     return page.render_review(review)
 
 

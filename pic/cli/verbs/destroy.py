@@ -16,6 +16,8 @@ from pic.run.run_context import RunContext
 from pic.settings.parse import TargetName
 from pic.watch.inputs.approvals import make_mailbox
 from pic.watch.presence import Presence
+lazy from pic.cli.deploy import asking, deployment
+lazy from pic.engine.drive import driver
 
 _NOT_BY_YES = "--yes only skips the question. To approve the deletion, pass its digest."
 
@@ -58,10 +60,6 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Delete everything that the stack owns."""
-    # These need Unix, and Windows loads this verb too.
-    from pic.cli.deploy import asking, deployment  # noqa: PLC0415
-    from pic.engine.drive import driver  # noqa: PLC0415
-
     with deploying.handle_stop_signals():
         engine, context = deploying.read_and_plan(options, environment)
         for warning in context.config.cluster_warnings:

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from pic.cli import common
 from pic.cli.manual import help_index, help_pages
 from pic.core import wording
-from pic.core.origin import REPOSITORY
+lazy from pic.core.origin import REPOSITORY
 
 
 def add(verbs: common.Verbs) -> None:

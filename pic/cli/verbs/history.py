@@ -23,6 +23,7 @@ from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.stack_file import PROJECT
 from pic.snapshot.register import read as read_registers
+lazy from pic.engine.outcome import history as backend
 
 FORMATS: Mapping[str, Callable[[HostHistory, HostKind], str]] = {
     "text": lambda known, kind: f"{report.render(known, screen.read_width(sys.stdout), kind)}\n",
@@ -130,9 +131,6 @@ def read_history(
         remarks: A line for each thing that could not be read so far.
     """
     windows.refuse("reading the history of a stack")
-    # These need Unix, and Windows loads this verb too.
-    from pic.engine.outcome import history as backend  # noqa: PLC0415
-
     url = location.find_backend_url(Path.cwd(), environment)
     reading = backend.read(url, PROJECT, stack.rpartition("/")[2], last)
     said = [*reading.remarks, *remarks]

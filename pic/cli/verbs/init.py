@@ -46,6 +46,7 @@ from pic.settings.fields import FILE_KEYS
 from pic.settings.parse import Tenants
 from pic.settings.stack_file import StackFile, list_stacks
 from pic.targets.base.setup import Ask
+lazy from pic.backend import plugins
 
 DEFAULT_STACK = "prod"
 NO_CLUSTER = (
@@ -378,8 +379,6 @@ def _set_up_pod(options: argparse.Namespace, environment: Mapping[str, str]) -> 
 
 def _install_plugins(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     _refuse_flags(options, "--plugins only installs the providers", "ci", "from_chart")
-    from pic.backend import plugins  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
-
     plugins.install(PLUGINS, environment)
     print(f"Installed pic's Pulumi providers {' and '.join(PLUGINS)}.")
     return 0

@@ -18,16 +18,17 @@ from pic.model.plan import Plan
 from pic.model.read_failures import require_read, serialise_read_failures
 from pic.planning import read_failures
 from pic.planning.decision_log import FullDecisionLog
-from pic.planning.explain import moving
 from pic.planning.sources.foreign.foreign_annotations import ORIGINS
-from pic.report.explain import move_report
-from pic.report.plans import accounts, markdown
+from pic.report.plans import accounts
 from pic.report.plans import text as text_report
 from pic.report.plans.text import View
 from pic.run import stack_config
 from pic.run.readers import Reading
 from pic.run.run_context import gather_context
 from pic.settings.parse import Settings
+lazy from pic.planning.explain import moving
+lazy from pic.report.explain import move_report
+lazy from pic.report.plans import markdown
 
 FORMATS: Mapping[str, Callable[[Plan, View], str]] = {
     "text": lambda plan, view: f"{text_report.render_plan(plan, view)}\n",

@@ -20,6 +20,9 @@ from pic.engine.prepare import repair
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from pic.model.resources import make_record_id
 from pic.run.run_context import RunContext
+lazy from pic.engine.drive import migration
+lazy from pic.engine.drive.engine import make_engine
+lazy from pic.engine.drive.preview import run_preview
 
 
 def add(verbs: common.Verbs) -> None:
@@ -47,11 +50,6 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
                 f" engine reads the cluster itself: use {wording.format_command('diff')}"
             ]
         )
-    # These need Unix, and Windows loads this verb too.
-    from pic.engine.drive import migration  # noqa: PLC0415
-    from pic.engine.drive.engine import make_engine  # noqa: PLC0415
-    from pic.engine.drive.preview import run_preview  # noqa: PLC0415
-
     stack, config = common.load_deployable_stack(options, environment)
     migration.refuse(config.settings)
     comparison = reporting.compare_branch(options, environment)

@@ -23,7 +23,7 @@ from pic.core.version import installed_version
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.stack_file import StackFile
-from pic.watch import watcher
+from pic.watch import preload, watcher
 from pic.watch.leader import TIMEOUTS, Leader, format_lease_name
 from pic.watch.loop import StopReason
 from pic.watch.runner.runs import RunLimits
@@ -167,6 +167,7 @@ def _run_watcher(
     options: argparse.Namespace, environment: Mapping[str, str], wakeup: Wakeup
 ) -> StopReason:
     stack, config = common.load_deployable_stack(options, environment)
+    preload.load_code(config.settings, environment)
     # The runs name the stack, and must word their warnings as this process does.
     wording.set_renderer(wording.get_renderer().with_stack(stack))
     watch_config = watcher.WatchConfig(

@@ -15,6 +15,7 @@ from pic.engine.declare import engine_log, public_registration, sdk_internals
 from pic.engine.declare.batches import STACK, Batch, ResourcePlace
 from pic.settings import readers
 from pic.targets.base.interface import Provider
+lazy from pic.engine.declare import fast_registration
 
 SWITCH = "PIC_FAST_REGISTRATION"
 _UPSERT = "upsert_existing_objects"
@@ -127,8 +128,6 @@ def choose_register_function(switch: str) -> Callable[[Batch], Awaitable[frozens
             " again"
         )
         return public_registration.register
-    from pic.engine.declare import fast_registration  # noqa: PLC0415 - it needs those internals
-
     return fast_registration.register
 
 

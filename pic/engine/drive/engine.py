@@ -9,6 +9,7 @@ from pic.cluster.pinned import Pinned
 from pic.engine.drive import private_kubeconfig, selection
 from pic.engine.drive.stack import Stack
 from pic.engine.outcome.events import Outcome
+lazy from pic.engine.drive.operation import Runner
 
 # A pattern, since the engine refuses a plain URN that it does not know.
 NO_RESOURCE = "urn:pulumi:*::*::pic:index:Nothing::*"
@@ -57,8 +58,6 @@ class Engine(Stack):
         )
 
     def _run_operation(self, operation: str, **arguments: object) -> Outcome:
-        from pic.engine.drive.operation import Runner  # noqa: PLC0415 - a fifth of a second, for Pulumi
-
         return Runner(self).run(operation, **arguments)
 
 

@@ -31,6 +31,7 @@ from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
 from pic.run.run_context import RunContext
 from pic.targets.base.interface import Declarations
+lazy from pic.engine.drive import inline
 
 if TYPE_CHECKING:
     from pic.engine.drive.inline import InlineProgram
@@ -202,13 +203,9 @@ def run_and_collect_result(
 
 def make_deployment_program(engine_pass: EnginePass) -> InlineProgram:
     """Return the program that declares the plan of a pass."""
-    from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
-
     return inline.make_deployment_program(engine_pass)
 
 
 def make_deletion_program(context: RunContext, kept: Declarations | None = None) -> InlineProgram:
     """Return the program that lets the engine delete everything but `kept`."""
-    from pic.engine.drive import inline  # noqa: PLC0415 - as above
-
     return inline.make_deletion_program(context, kept)

@@ -15,6 +15,7 @@ from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive.engine import Engine
 from pic.engine.outcome.agreement import Preview
 from pic.engine.outcome.events import Outcome, parse_resource_name
+lazy from pic.engine.drive import inline
 
 # Each attempt starts the engine, and hundreds of new hosts may fail. After so many attempts, the
 # preview leaves out the hosts that the state does not have. The engine cannot remove those.
@@ -114,8 +115,6 @@ class _Attempts:
 
     def _run_engine(self, stale: Collection[str] = ()) -> Outcome:
         """Run the engine once: for the stale resources alone, if there are any."""
-        from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
-
         stale_keys = set(map(_parse_type_and_name, stale))
         groups = []
         for group in scope.build_declarations(self.whole.context):

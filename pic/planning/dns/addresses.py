@@ -8,14 +8,15 @@ from pic.model.gateways import Gateway
 from pic.model.ingress import Ingress
 from pic.model.names import INGRESS, normalise_or_keep
 from pic.model.notices import Ref
-from pic.model.snapshot import Snapshot
-from pic.planning.sources import selection
 from pic.settings.kinds import GATEWAY, LISTENER_SET
 from pic.settings.parse import Settings, Tenants
 from pic.settings.proxy_entries import GatewayEntry
+lazy from pic.model.snapshot import Snapshot
+lazy from pic.planning.hosts.gateway.attachment import Parents, covers
+lazy from pic.planning.sources import selection
 
 if TYPE_CHECKING:
-    from pic.planning.hosts.gateway.attachment import Attachment, Parents
+    from pic.planning.hosts.gateway.attachment import Attachment
 
 
 class ProxyAddresses(NamedTuple):
@@ -180,8 +181,6 @@ class Statuses:
 
         Raises `NoAddressError` if the host is a hostname of the route, but no listener takes it.
         """
-        from pic.planning.hosts.gateway.attachment import covers  # noqa: PLC0415 - keeps the watcher small
-
         attachments = self._find_attachments(route)
         serving = [
             attachment.listener.gateway
@@ -245,8 +244,5 @@ class Statuses:
     @cached_property
     def _parents(self) -> Parents:
         """The lookup that attaches routes to listeners, over all Gateways (`*/*`)."""
-        # Only a stack with routes loads the code for the Gateway API.
-        from pic.planning.hosts.gateway.attachment import Parents  # noqa: PLC0415
-
         snapshot = self._snapshot
         return Parents(snapshot.gateways, snapshot.namespaces or (), [GatewayEntry("*/*")])

@@ -19,16 +19,17 @@ from pic.model.ingress import Ingress, Owner, parse_managed_hosts
 from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise_host
 from pic.model.notices import Problem, Reason
 from pic.model.resources import Family, LiveRecord, Record
-from pic.model.servers import parse_host
-from pic.model.snapshot import Snapshot
 from pic.planning.desired import RefusedClaim
 from pic.planning.dns.addresses import NoAddressError, ProxyAddresses, Statuses, UnreadStatusError
 from pic.planning.notice_log import DnsName, NoticeLog
-from pic.planning.sources import annotations, list_comments, selection
+from pic.planning.sources import annotations
 from pic.planning.sources.annotations import MOST_SHOWN, Key, Switch
 from pic.planning.sources.look_alikes import LookAlikes, simplify_name
 from pic.settings.fields import FROM_STATUS
 from pic.settings.parse import Settings
+lazy from pic.model.servers import parse_host
+lazy from pic.model.snapshot import Snapshot
+lazy from pic.planning.sources import list_comments, selection
 
 # A misspelt annotation has no effect. But if it reads like `hosts` or `target-ip`, pic would make
 # other records than its author wants. So the Ingress gets none until the annotation is right.

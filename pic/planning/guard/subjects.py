@@ -26,9 +26,10 @@ from pic.model.register import HostEntry, RecordEntry
 from pic.model.resource_types import KIND
 from pic.model.resources import LiveRecord, LiveResource, Record, Resource
 from pic.model.spec import Spec
-from pic.planning.hosts import cut_lists, effective_access
+from pic.planning.hosts import effective_access
 from pic.planning.ownership import moves, write_notes
 from pic.planning.ownership.live_entries import format_tunnel
+lazy from pic.planning.hosts import cut_lists
 
 # The address and the port of a backend. A `Spec` calls its backends `targets`, as Pangolin does.
 _ADDRESS = attrgetter("ip", "port")

@@ -19,7 +19,6 @@ from pic.model.access_control.policy import (
     make_declared_policy,
     refuses_everyone,
 )
-from pic.model.access_control.widening import list_common_members
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.host_kinds import HostKind
 from pic.model.pass_through import OPTIONS, Option, OptionValues, Value
@@ -28,6 +27,7 @@ from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PASSING, VISIBILITY
+lazy from pic.model.access_control.widening import list_common_members
 
 # The outcome where Ingresses disagree on a part of `Access`.
 

@@ -10,6 +10,9 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources.selection import select_ingresses
 from pic.settings.parse import Settings
+lazy from pic.planning.hosts.controllers import claiming as controllers
+lazy from pic.planning.hosts.gateway import claiming as routes
+lazy from pic.planning.hosts.public_ports import ports
 
 
 def collect_claims(
@@ -38,8 +41,6 @@ def collect_claims(
     of_hosts += reader.select_guessed_claims(of_hosts)
     of_ports: list[Claim] = []
     if names.SERVICE in {source.kind for source in snapshot.ingresses + snapshot.unreadable}:
-        from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - keeps the watcher small
-
         of_ports = ports.PortClaims(snapshot, reader).collect()
     return Claims(
         of_hosts=of_hosts,
@@ -61,11 +62,7 @@ def load_optional_planners(settings: Settings) -> list[ModuleType]:
     """
     planners: list[ModuleType] = []
     if settings.reads_kind(names.HTTP_ROUTE):
-        from pic.planning.hosts.gateway import claiming as routes  # noqa: PLC0415 - keeps the watcher small
-
         planners.append(routes)
     if settings.controllers:
-        from pic.planning.hosts.controllers import claiming as controllers  # noqa: PLC0415 - as above
-
         planners.append(controllers)
     return planners

@@ -7,12 +7,12 @@ from pic.model import formats
 from pic.model.access_control.access import DENY, AccessRule
 from pic.model.access_control.policy import MEMBERS, OPEN, SECRETS, AccessPolicy, Part
 from pic.model.access_control.rule_lists import Rules
-from pic.model.access_control.widening import (
+from pic.model.register import HostEntry
+from pic.model.resources import LiveResource, Resource
+lazy from pic.model.access_control.widening import (
     find_widenings,
     find_widenings_to_approve,
 )
-from pic.model.register import HostEntry
-from pic.model.resources import LiveResource, Resource
 
 
 def compute_live_policy(live: LiveResource) -> AccessPolicy:

@@ -19,10 +19,10 @@ from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim, ClaimedHost, MergedHost
 from pic.planning.hosts.role_slips import RoleSlips
 from pic.planning.hosts.rules import HostRules, MemberHistory, ResolvedMembers
-from pic.planning.ownership import edits
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.access_values import ADMIN
 from pic.planning.sources.keys import PASSING, PREFIX
+lazy from pic.planning.ownership import edits
 
 
 def resolve_members(

@@ -37,7 +37,6 @@ from pic.model.access_control.policy import (
     refuses_everyone,
 )
 from pic.model.access_control.secrets import Stamp
-from pic.model.access_control.widening import restrict_policy
 from pic.model.ingress import Ingress, Key
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource, Resource
@@ -45,10 +44,8 @@ from pic.planning.desired import Narrowed
 from pic.planning.hosts import (
     access_merge,
     effective_access,
-    logins,
     member_lists,
     target_limits,
-    valid_items,
     written_access,
 )
 from pic.planning.hosts.claims import Claim, ClaimedHost, Claims
@@ -60,6 +57,8 @@ from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PASSING, PREFIX
+lazy from pic.model.access_control.widening import restrict_policy
+lazy from pic.planning.hosts import logins, valid_items
 
 # The parts of a policy that belong to each login method.
 _METHOD_PARTS = {

@@ -28,6 +28,9 @@ from pic.planning.ownership.inventory import (
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import deletions
 from pic.planning.sources.keys import REQUIRE_LOGIN
+lazy from pic.planning.hosts.controllers import services
+lazy from pic.planning.hosts.proxies.exposure import ProxyExposure
+lazy from pic.planning.hosts.public_ports import ports
 
 
 def build_desired_state(
@@ -58,8 +61,6 @@ def build_desired_state(
     )
     hosts = list(_merge_hosts(claims, request, merger))
     if claims.of_ports:
-        from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - keeps the watcher small
-
         # `PortMerger` is a subclass of `Merger`, and gets the same attributes.
         shared = {field.name: getattr(merger, field.name) for field in fields(merger)}
         hosts += ports.PortMerger(**shared).merge_ports(claims.of_ports, request.memory)
@@ -92,8 +93,6 @@ def _index_services(request: PlanRequest) -> Services | None:
     """Return the Services by namespace and name; None if pic has read no Services."""
     snapshot = request.snapshot
     if request.settings.controllers:
-        from pic.planning.hosts.controllers import services  # noqa: PLC0415 - keeps the watcher small
-
         # Add the Services of ingress controllers in namespaces that pic does not read.
         snapshot = services.with_assumed_services(snapshot, request.settings)
     return None if snapshot.services is None else snapshot.index_services()
@@ -117,8 +116,6 @@ def _merge_hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterat
     for planner in load_optional_planners(request.settings):
         won = planner.require_whole_hosts(won, claims.of_hosts, request.snapshot, notices)
     if request.settings.has_proxies and request.knows_logins:
-        from pic.planning.hosts.proxies.exposure import ProxyExposure  # noqa: PLC0415 - keeps the watcher small
-
         merger = replace(merger, exposure=ProxyExposure(request, notices))
     for merged in map(merger.merge_claims, won):
         yield _with_login_origin(with_former_names(merged, merger.rules, merger.inventory))

@@ -22,6 +22,7 @@ from pic.planning.sources import credentials, selection
 from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
 from pic.planning.sources.keys import IMPLY_SSO, PASSING
 from pic.settings.parse import Settings
+lazy from pic.planning.hosts.gateway import route_options
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,8 +51,6 @@ def read_sources(
             together = selection.parse_options(source, settings)
             sides = [together]
         else:
-            from pic.planning.hosts.gateway import route_options  # noqa: PLC0415 - keeps the watcher small
-
             defaults = route_options.select_gateway_defaults(gateway)
             route = route_options.with_defaults(source, defaults)
             together = route_options.merge_route_options(

@@ -22,7 +22,6 @@ from datetime import datetime, timedelta
 from pic.model import names
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import OPEN
-from pic.model.access_control.widening import find_widenings
 from pic.model.ingress import Key
 from pic.model.marks import FlagMark
 from pic.model.notices import Held
@@ -47,6 +46,7 @@ from pic.planning.ownership.other_stacks import (
 )
 from pic.planning.ownership.owner_kinds import OwnerKind, Ownership
 from pic.settings.parse import Settings
+lazy from pic.model.access_control.widening import find_widenings
 
 # How long pic remembers what a user has approved for a host that is gone.
 _APPROVALS_REMEMBERED_FOR = timedelta(days=30)

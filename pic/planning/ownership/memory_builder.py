@@ -13,7 +13,6 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from pic.model import names
-from pic.model.access_control.widening import find_widenings_to_approve, restrict_policy
 from pic.model.marks import FlagMark
 from pic.model.register import (
     HostEntry,
@@ -36,6 +35,7 @@ from pic.planning.ownership.other_stacks import find_other_stacks
 from pic.planning.ownership.owner_kinds import USABLE, OwnerKind, Ownership
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings
+lazy from pic.model.access_control.widening import find_widenings_to_approve, restrict_policy
 
 
 def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memory:

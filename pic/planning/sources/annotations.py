@@ -20,7 +20,6 @@ from pic.model.backends import ALLOWED_SCHEMES, SCHEME_ALIASES, HealthCheck, Rew
 from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
-from pic.planning.sources import access_values, list_comments
 from pic.planning.sources.foreign import peers
 from pic.planning.sources.keys import (
     ACCESS_AS_CODE,
@@ -41,6 +40,7 @@ from pic.planning.sources.keys import (
     Key,
 )
 from pic.planning.sources.look_alikes import LookAlike
+lazy from pic.planning.sources import access_values, list_comments
 
 __all__ = [
     "ACCESS_AS_CODE",

@@ -18,6 +18,8 @@ from enum import Enum, auto
 from functools import lru_cache
 from urllib.parse import unquote
 
+lazy import re2
+
 from pic.core.text import clip_text
 from pic.model.access_control.access import Rewrite
 from pic.model.backends import Backend, MatchType, RewriteType
@@ -233,8 +235,6 @@ def translate_route_expression(text: str, rank: int) -> PangolinMatch:
 
 def _check_syntax(expression: str) -> None:
     """Raise an `UnusablePathError` unless the proxy can compile a regular expression."""
-    import re2  # noqa: PLC0415 - few paths are expressions
-
     # RE2 has the syntax of Go, in which the proxy is written.
     options = re2.Options()
     # Without this, RE2 also writes each error to standard error.

@@ -6,6 +6,8 @@ Whatever the type of a rewrite, the proxy expands its new path as Go's `Regexp.E
 import re
 from collections.abc import Collection, Iterator
 
+lazy import re2
+
 from pic.model.access_control.access import Rewrite
 from pic.model.backends import MatchType, RewriteType
 from pic.planning.sources.paths import MOST_SHOWN, PangolinMatch
@@ -42,8 +44,6 @@ def _list_groups(rewrite: Rewrite, match: PangolinMatch) -> list[str]:
     # The expression of a Prefix has a group too, but that is pic's, and not the author's.
     if match.below or match.match != MatchType.REGEX:
         return []
-    import re2  # noqa: PLC0415 - few paths are expressions
-
     expression = re2.compile(match.path)
     return [*map(str, range(1, expression.groups + 1)), *expression.groupindex]
 

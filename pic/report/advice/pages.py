@@ -2,9 +2,10 @@
 
 from collections.abc import Iterable, Mapping
 
-from pic.core import origin, wording
+from pic.core import wording
 from pic.core.errors import HELD, LockedError, RefusedError
 from pic.model.notices import Ignored, Reason, Verdict
+lazy from pic.core import origin
 
 # Where a code has more to explain than its row in the table of exit codes.
 _MORE: Mapping[int, str] = {

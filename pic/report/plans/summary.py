@@ -15,7 +15,7 @@ from pic.report.layout import groups
 from pic.report.layout.blocks import format_sentence
 from pic.report.plans import accounts, possible_holds
 from pic.report.plans.notice_blocks import OPENS, would_open_host
-from pic.report.plans.review import Review
+lazy from pic.report.plans.review import Review
 
 _RECORDS_UNREAD = "the DNS records were not compared"
 RENDERER_FAILED = "The renderer has failed, so this review is incomplete"

@@ -14,19 +14,12 @@ from pic.model.read_failures import ReadFailure, are_hosts_unread
 from pic.model.resources import Record, Resource
 from pic.planning.changes import Changes
 from pic.planning.classification import find_newly_public_hosts
-from pic.report.advice import pages
 from pic.report.layout import blocks, groups
 from pic.report.layout.blocks import Block
-from pic.report.plans import (
-    accounts,
-    change_blocks,
-    ingress_words,
-    notice_blocks,
-    possible_holds,
-    summary,
-    tables,
-)
-from pic.report.plans.review import Review
+from pic.report.plans import accounts, ingress_words, notice_blocks, possible_holds, summary, tables
+lazy from pic.report.advice import pages
+lazy from pic.report.plans import change_blocks
+lazy from pic.report.plans.review import Review
 
 # How many fields of an update fit into one line of the history.
 MAX_FIELDS = 6

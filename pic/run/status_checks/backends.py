@@ -10,6 +10,7 @@ from pic.model.problems import HostProblem, Link, ReadyState
 from pic.model.snapshot import Snapshot
 from pic.run.status_checks.host import HostUnderCheck
 from pic.settings.parse import Settings
+lazy from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
 
 if TYPE_CHECKING:
     from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
@@ -32,8 +33,6 @@ class Backends:
         }
         self._virtual_hosts = None
         if settings.has_proxies:
-            from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts  # noqa: PLC0415 - keeps the watcher small
-
             self._virtual_hosts = VirtualHosts(snapshot, settings)
 
     def find_virtual_host(self, host: HostUnderCheck) -> VirtualHost | None:

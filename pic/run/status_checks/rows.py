@@ -17,6 +17,7 @@ from pic.run.status_checks.backends import Backends
 from pic.run.status_checks.host import HostUnderCheck, list_hosts_to_check
 from pic.run.status_checks.in_force import ExpectedAccess, find_gaps
 from pic.run.status_checks.written import WrittenAccessReader
+lazy from pic.run.status_checks import proxy_routes
 
 if TYPE_CHECKING:
     from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
@@ -104,8 +105,6 @@ def _with_missing_protections(
     row = row.with_problems(*protection.find_problems(host))
     if virtual_host is None:
         return row
-    from pic.run.status_checks import proxy_routes  # noqa: PLC0415 - keeps the watcher small
-
     return row.with_problems(*proxy_routes.find_problems(host, virtual_host, reader))
 
 

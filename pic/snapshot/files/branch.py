@@ -35,11 +35,12 @@ from pic.settings.kinds import (
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.files import account, default_class, manifests, outside, overlay
+from pic.snapshot.files import default_class, manifests, outside, overlay
 from pic.snapshot.files.manifest_files import STDIN
 from pic.snapshot.files.manifests import FileOptions
 from pic.snapshot.files.unfilled import find_unfilled_variable, is_nameless
 from pic.snapshot.loose import get_maps, get_name, get_referent_kind, get_str
+lazy from pic.snapshot.files import account
 
 # The name that `helm template` gives a release whose name it was not told.
 _NAMELESS_RELEASE = "release-name"

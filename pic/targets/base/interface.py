@@ -11,7 +11,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, ClassVar, Protocol
 
-from pic.backend.state import StackState, StateResource
 from pic.core.json_values import MalformedError, Raw
 from pic.model.access_control.access import Access
 from pic.model.plan import Plan
@@ -31,6 +30,7 @@ from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission
 from pic.settings.stack_file import StackFile
 from pic.snapshot.assemble import RawSnapshot
+lazy from pic.backend.state import StackState, StateResource
 
 if TYPE_CHECKING:
     from pic.cluster.status import StatusRow

@@ -1,9 +1,12 @@
 """Configures the Kubernetes provider, which the register and the operator's objects share."""
 
+import json
 from functools import cache
-from importlib.metadata import version
+from importlib.machinery import ModuleSpec
+from importlib.util import find_spec
+from pathlib import Path
+from typing import cast
 
-from pic.core.version import spell_for_pulumi
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Provider
 
@@ -14,8 +17,11 @@ BURST = 2000
 
 @cache
 def read_plugin_version() -> str:
-    """Return the version of the plugin, which is that of its Python package."""
-    return spell_for_pulumi(version("pulumi-kubernetes"))
+    """Return the version of the plugin, from the file in which its Python package tells Pulumi."""
+    # `importlib.metadata` would add 2 MB to the watcher, and importing the package far more.
+    package = cast("ModuleSpec", find_spec("pulumi_kubernetes"))
+    plugin = Path(str(package.origin)).with_name("pulumi-plugin.json")
+    return str(json.loads(plugin.read_bytes())["version"])
 
 
 def build_provider(cluster_id: str, settings: Settings) -> Provider:

@@ -21,7 +21,7 @@ from pulumi.provider.experimental.server import ProviderServicer
 from pulumi.runtime.proto import provider_pb2_grpc
 
 from pic.backend import components
-from pic.core import component_wording, envelope, runner_commands, wording
+from pic.core import component_wording, envelope, lazy_imports, runner_commands, wording
 from pic.core.errors import FailureClass, PicError, TargetError
 from pic.core.version import spell_for_pulumi
 from pic.targets.base import partial
@@ -34,6 +34,12 @@ ORPHAN_SECONDS = 1.0
 _OPTIONS = (
     ("grpc.max_receive_message_length", 400 * 1024 * 1024),
     ("grpc.server_max_unrequested_time_in_server", 30 * 60),
+)
+# A provider of resources prints no table, and asks an `auth-provider` in a process of its own.
+UNUSED = (
+    "pic.cluster.kubeconfig.client",
+    "pic.cluster.kubeconfig.config",
+    "pic.core.text.tabulate",
 )
 
 
@@ -133,6 +139,7 @@ def read_provider_version(distribution: str = DISTRIBUTION) -> str:
 
 def run_provider(provider: Provider) -> None:
     """Serve a provider of resources as a plugin."""
+    lazy_imports.resolve_names(UNUSED)
     run_servicer(Servicer([], read_provider_version(), provider, ""), provider.cancel)
 
 

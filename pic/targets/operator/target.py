@@ -28,6 +28,8 @@ from pic.snapshot.operator_object import OperatorObject
 from pic.snapshot.pangolin import parse_live_resource
 from pic.targets.base.interface import Declarations, StatusRequest, Target
 from pic.targets.operator import declaration, rules
+lazy from pic.cluster import listing
+lazy from pic.targets.operator import doctor, hooks
 
 if TYPE_CHECKING:
     from pic.targets.base.doctor_context import DoctorContext
@@ -83,9 +85,6 @@ class OperatorTarget(Target):
 
     def examine(self, context: DoctorContext, settings: Settings) -> Iterator[Finding]:
         """Find the operator, and name its limits."""
-        from pic.cluster import listing  # noqa: PLC0415 - it loads urllib3
-        from pic.targets.operator import doctor  # noqa: PLC0415
-
         transport = context.transport or listing.connect(settings, context.environment)
         return doctor.check_operator(transport, settings)
 
@@ -117,8 +116,6 @@ class OperatorTarget(Target):
 
     def load_hooks(self) -> TargetHooks:
         """Return the checks of the owner, and the Events."""
-        from pic.targets.operator import hooks  # noqa: PLC0415 - the watcher saves asyncio
-
         return hooks.HOOKS
 
     def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:

@@ -17,13 +17,13 @@ from pic.planning.sources.credentials import Secrets
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.targets.base.interface import Declaration, Declarations, Provider
-from pic.targets.pangolin_api import access, members, sites
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.client.errors import make_invalid_error
-from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.host import PangolinHost, get_new_host_name
-from pic.targets.pangolin_api.provider import inputs
-from pic.targets.pangolin_api.provider.resource import ENDS_BLOCK, KEEPS_CREDENTIALS, UNREAD
+lazy from pic.targets.pangolin_api import access, members, sites
+lazy from pic.targets.pangolin_api.client.model import Wanted
+lazy from pic.targets.pangolin_api.provider import inputs
+lazy from pic.targets.pangolin_api.provider.resource import ENDS_BLOCK, KEEPS_CREDENTIALS, UNREAD
 
 DELETE_TIMEOUT = "5m"
 _NO_DOMAIN = "none"

@@ -23,8 +23,8 @@ from pic.model.published import Detail, Published
 from pic.model.resource_id import ResourceId
 from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
-from pic.targets.pangolin_api import sites
 from pic.targets.pangolin_api.client import check_requests
+lazy from pic.targets.pangolin_api import sites
 
 PROXY_PROTOCOL = "proxyProtocol"
 # No field of a resource. It stands for the health check's fields that pic's own check overwrites.

@@ -27,11 +27,12 @@ from pic.planning.ownership.owner_kinds import OWN_KINDS
 from pic.planning.sources import annotations
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
-from pic.targets.pangolin_api import owners, specs
+from pic.targets.pangolin_api import owners
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.declaration import format_marker_prefix
 from pic.targets.pangolin_api.host import PangolinHost, get_new_host_name
 from pic.targets.pangolin_api.rules import can_be_taken_over
+lazy from pic.targets.pangolin_api import followed_renames, specs
 
 # How the niceId of a resource begins that a stack of pic made.
 MARK = "pic-"
@@ -71,11 +72,9 @@ def resolve_ownership(snapshot: Snapshot, memory: Memory, settings: Settings) ->
         migrates=settings.migrates,
     )
     snapshot = with_live_hosts(snapshot, memory, markers)
-    if any(map(get_new_host_name, snapshot.live)):
-        from pic.targets.pangolin_api import followed_renames  # noqa: PLC0415 - keeps the watcher small
-
-        if new_names := followed_renames.find_renames(snapshot, memory):
-            return with_live_hosts(snapshot, memory.follow_renames(new_names), markers)
+    has_renames = any(map(get_new_host_name, snapshot.live))
+    if has_renames and (new_names := followed_renames.find_renames(snapshot, memory)):
+        return with_live_hosts(snapshot, memory.follow_renames(new_names), markers)
     return snapshot
 
 

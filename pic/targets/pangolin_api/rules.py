@@ -31,9 +31,9 @@ from pic.planning.hosts.rules import (
 )
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.owner_kinds import OwnerKind
-from pic.targets.pangolin_api import members
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.host import get_new_host_name
+lazy from pic.targets.pangolin_api import members
 
 OFFLINE = "offline"
 # A blueprint makes its resource again whenever it is applied, and does not know pic's.

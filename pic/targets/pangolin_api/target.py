@@ -9,7 +9,6 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import TYPE_CHECKING
 
-from pic.backend.state import StateResource
 from pic.core import wording
 from pic.core.errors import PangolinError
 from pic.core.json_values import Raw
@@ -45,7 +44,6 @@ from pic.settings.permissions import Permission
 from pic.settings.stack_file import StackFile
 from pic.snapshot import register
 from pic.snapshot.assemble import RawSnapshot
-from pic.targets.base.hooks import TargetHooks
 from pic.targets.base.interface import (
     Declarations,
     DetailRequest,
@@ -54,23 +52,25 @@ from pic.targets.base.interface import (
     Target,
 )
 from pic.targets.base.setup import Ask, SetupResult
-from pic.targets.pangolin_api import (
-    declaration,
-    forwarding,
+from pic.targets.pangolin_api import declaration, forwarding, known, rules, take_over
+from pic.targets.pangolin_api import live as publishing
+from pic.targets.pangolin_api.host import PangolinHost
+lazy from pic.backend.state import StateResource
+lazy from pic.targets.base.hooks import TargetHooks
+lazy from pic.targets.pangolin_api import (
+    doctor,
+    doctor_features,
     host_reading,
-    known,
     members,
     needs,
     reading,
-    rules,
+    setup,
     state,
-    take_over,
+    status,
 )
-from pic.targets.pangolin_api import live as publishing
-from pic.targets.pangolin_api.client.connection import read_api_key
-from pic.targets.pangolin_api.hooks import HOOKS
-from pic.targets.pangolin_api.host import PangolinHost
-from pic.targets.pangolin_api.provider.resource import list_differences, select_host_settings
+lazy from pic.targets.pangolin_api.client.connection import read_api_key
+lazy from pic.targets.pangolin_api.hooks import HOOKS
+lazy from pic.targets.pangolin_api.provider.resource import list_differences, select_host_settings
 
 if TYPE_CHECKING:
     from pic.cluster.status import StatusRow
@@ -177,8 +177,6 @@ class PangolinApi(Target):
 
     def list_status_rows(self, request: StatusRequest) -> Iterator[StatusRow]:
         """Yield the status of each of our hosts, as Pangolin shows it."""
-        from pic.targets.pangolin_api import status  # noqa: PLC0415 - only one verb needs it
-
         return status.list_rows(request)
 
     def resolve_members(self, access: Access, history: MemberHistory, snapshot: Snapshot) -> Access:
@@ -304,8 +302,6 @@ class PangolinApi(Target):
         has_site: bool,
     ) -> SetupResult:
         """Choose a site, and list the problems that would stop a run."""
-        from pic.targets.pangolin_api import setup  # noqa: PLC0415 - keeps the watcher small
-
         return setup.review(file, settings, environment, ask, has_site=has_site)
 
     def list_permissions(self, settings: Settings) -> Iterator[Permission]:
@@ -395,8 +391,6 @@ class PangolinApi(Target):
 
     def examine(self, context: DoctorContext, settings: Settings) -> Iterator[Finding]:
         """Check the plugin, the URL, the key and its actions, sites and base domains."""
-        from pic.targets.pangolin_api import doctor, doctor_features  # noqa: PLC0415 - as above
-
         yield from doctor.check_pangolin(
             context, settings, doctor_features.read_sources(context, settings)
         )

@@ -33,6 +33,7 @@ from pic.targets.pihole.live import (
     decide_owners_by_state,
     select_own_records,
 )
+lazy from pic.targets.pihole import doctor, setup
 
 if TYPE_CHECKING:
     from pic.settings.stack_file import StackFile
@@ -137,8 +138,6 @@ class PiholeTarget(Target):
     ) -> SetupResult | None:
         """Check that pic can log in to Pi-hole. Nothing changes there."""
         del file, ask, has_site
-        from pic.targets.pihole import setup  # noqa: PLC0415 - keeps the watcher small
-
         return setup.check_login(settings, environment, self.check_settings(settings, environment))
 
     def get_connection_settings(self, settings: Settings) -> Mapping[str, str]:
@@ -177,9 +176,6 @@ class PiholeTarget(Target):
 
     def examine(self, context: DoctorContext, settings: Settings) -> Iterator[Finding]:
         """Check that the plugin starts, and that pic can log in to Pi-hole and write there."""
-        # It imports the client of Pi-hole, which only `pic doctor` needs here.
-        from pic.targets.pihole import doctor  # noqa: PLC0415
-
         yield from doctor.check_pihole(context, settings)
 
 

@@ -118,10 +118,9 @@ psutil.Process.cmdline = deny
     [
         ("pulumi", "", ("up", "-m", "two words")),
         ("renamed", "", None),
-        ("pulumi", "import sys; sys.modules['psutil'] = None", None),
         ("pulumi", DENIED, None),
     ],
-    ids=["known", "renamed", "without psutil", "denied"],
+    ids=["known", "renamed", "denied"],
 )
 def test_on_macos_psutil_tells_the_command_line(macos, tmp_path, cli, preparation, expected):
     # Shells play the CLI and its language host, so `up` is a script. `exit` keeps each one alive.

@@ -8,6 +8,7 @@ from pathlib import Path
 import pulumi
 import pytest
 
+from pic import Exposure
 from pic.component import arguments
 from pic.core import component_wording, wording
 from pic.core.errors import SettingsError
@@ -37,8 +38,6 @@ def problems(name="public", values=None, others=None, ingresses=None):
 
 
 def test_each_setting_is_a_documented_argument_or_refused():
-    from pic import Exposure  # noqa: PLC0415
-
     parameters = inspect.signature(Exposure.__init__).parameters
     named = parameters.keys() - {"self", "name", "ingresses", "opts", "others"}
     documented = re.findall(r"^    \**(\w+): ", inspect.getdoc(Exposure.__init__), re.MULTILINE)
@@ -49,8 +48,6 @@ def test_each_setting_is_a_documented_argument_or_refused():
 
 
 def test_the_constructor_refuses_before_it_registers():
-    from pic import Exposure  # noqa: PLC0415
-
     with pytest.raises(pulumi.RunError) as caught:
         Exposure("public", tenants="few", tunel_namespace="x")
 

@@ -14,7 +14,6 @@ the ConfigMaps with an entry for each host.
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.decisions import Blocked, Declared
@@ -29,9 +28,7 @@ from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
 from pic.planning.ownership.plan_request import PlanRequest
-
-if TYPE_CHECKING:
-    from pic.planning.guard.findings.second_names import SecondNames
+lazy from pic.planning.guard.findings.second_names import SecondNames
 
 
 class OpenedNames:
@@ -52,8 +49,6 @@ class OpenedNames:
 
     @cached_property
     def _second_names(self) -> SecondNames:
-        from pic.planning.guard.findings.second_names import SecondNames  # noqa: PLC0415 - keeps the watcher small
-
         return SecondNames(self._request, self._desired)
 
     def with_objection(self, widening: kinds.AccessChange) -> kinds.AccessChange:

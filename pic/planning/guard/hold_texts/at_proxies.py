@@ -12,6 +12,7 @@ from pic.planning.guard.hold_texts.access import describe_lost_login_or_block
 from pic.planning.guard.hold_texts.common import HoldText, join_reasons
 from pic.planning.guard.kinds import ExposedBy
 from pic.planning.ownership import moves
+lazy from pic.planning.hosts.proxies import exposure
 
 if TYPE_CHECKING:
     from pic.planning.guard.proxies.unapproved import Unapproved
@@ -56,8 +57,6 @@ def describe_unapproved(
     `exposes` is the verb of the first sentence, as in "the Gateway would also expose …".
     `consequence` is a sentence about them all. The routes' ignored annotations come last.
     """
-    from pic.planning.hosts.proxies import exposure  # noqa: PLC0415 - keeps the watcher small
-
     virtual_host = unapproved.virtual_host
     sentences: list[str | None] = []
     if unapproved.routes:

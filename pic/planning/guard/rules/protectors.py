@@ -23,6 +23,7 @@ from pic.planning.hosts import access_merge
 from pic.planning.hosts.written_access import list_parent_gateways
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations, selection
+lazy from pic.planning.hosts.proxies.index import ProxyIndex
 
 
 class Protectors:
@@ -138,8 +139,6 @@ class Protectors:
             return True
         if not (host.live and host.is_awaited and self._memory.is_inferred(host.id)):
             return False
-        from pic.planning.hosts.proxies.index import ProxyIndex  # noqa: PLC0415 - keeps the watcher small
-
         proxy = ProxyIndex(self._snapshot, self._settings).find_proxy(host.live)
         if proxy is None:
             return False

@@ -37,8 +37,8 @@ from pic.planning.hosts.proxies.software import (
     Software,
 )
 from pic.planning.sources import selection
-from pic.planning.sources.foreign import filters as keys
 from pic.settings.proxy_entries import GatewayEntry, StatusCheck
+lazy from pic.planning.sources.foreign import filters as keys
 
 KINDS = (names.INGRESS, names.HTTP_ROUTE, INGRESS_ROUTE)
 EVERY_HOST = ""

@@ -10,6 +10,8 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from functools import lru_cache
 
+lazy import re2
+
 from pic.model.proxies import ADDRESS_HEADER, MatchKind, PathMatch
 
 _AND = "&&"
@@ -241,8 +243,6 @@ def _may_match(expression: str, host: str) -> bool:
     # escapes `\p{…}` and `\x{…}` are no variables.
     if re.search(r"(?<!\\[pPx])\{[A-Za-z_]", expression):
         return fnmatchcase(host, re.sub(r"\{.*\}", "*", expression).lower())
-    import re2  # noqa: PLC0415 - few rules have an expression
-
     # RE2 has the syntax of Go, and no expression of a tenant can make it slow.
     options = re2.Options()
     options.log_errors = False

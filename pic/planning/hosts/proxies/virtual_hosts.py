@@ -17,9 +17,7 @@ from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.assignment import RouteAssignment, ServedBy, is_own_route
-from pic.planning.hosts.proxies.filters import Filters, find_annotated_address_lists, is_trusted
 from pic.planning.hosts.proxies.index import Proxy, ProxyIndex
-from pic.planning.hosts.proxies.outages import Outages
 from pic.planning.hosts.proxies.routes import (
     EVERY_PATH,
     ProxyRoute,
@@ -29,8 +27,14 @@ from pic.planning.hosts.proxies.routes import (
 from pic.planning.hosts.proxies.software import NGINX, TRAEFIK
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
-from pic.planning.sources.foreign import filters as keys
 from pic.settings.parse import ForeignProtection, Settings
+lazy from pic.planning.hosts.proxies.filters import (
+    Filters,
+    find_annotated_address_lists,
+    is_trusted,
+)
+lazy from pic.planning.hosts.proxies.outages import Outages
+lazy from pic.planning.sources.foreign import filters as keys
 
 UNVERIFIED = (FilterKind.UNREAD_PROXY, FilterKind.EXTERNAL_CHECK)
 _MOST_DEFAULTS = 8

@@ -22,6 +22,7 @@ from pic.planning.sources.annotations import (
 )
 from pic.planning.sources.foreign import balancers, clouds, nginx, peers, proxies
 from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic
+lazy from pic.planning.sources.foreign import values
 
 CONTROLLERS = (
     nginx.INGRESS_NGINX,
@@ -202,8 +203,6 @@ def _make_stored_proxy_value(controller: Controller, row: AnnotationRow, text: s
         return ",".join(ports) + ","
     if row.harmless and row.topic is not Topic.HOST:
         return ""
-    from pic.planning.sources.foreign import values  # noqa: PLC0415 - keeps the watcher small
-
     if row.topic is Topic.HOST:
         # The final comma tells a host named "true" or "false" from a boolean.
         return "".join(f"{host}," for host in values.parse_aliases(row.key, text))
@@ -287,8 +286,6 @@ def compute_effect(
         return AnnotationEffect.NONE
     if row.topic not in (Topic.SNIPPET, Topic.CONDITIONS):
         return row.effect
-    from pic.planning.sources.foreign import values  # noqa: PLC0415 - keeps the watcher small
-
     return AnnotationEffect.PROTECTS if values.protects(controller, row, text) else row.effect
 
 

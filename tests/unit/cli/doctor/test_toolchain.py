@@ -12,7 +12,6 @@ from pic.backend.command import CommandResult
 from pic.cli.doctor import toolchain
 from pic.core.errors import EngineError
 from pic.report.findings import Finding
-from pic.targets.base import kubernetes
 from tests.support.deployed import write_executable
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.doctor_findings import fails, passes, skips
@@ -148,7 +147,6 @@ def test_pulumi_gets_a_prerelease_of_the_plugin_in_its_own_spelling(checkout, di
 
     assert (checkout.root / "cli.arguments").read_text() == f"{command} --non-interactive\n"
     assert findings(checkout)["plugin"].remedy == f"pulumi {command}"
-    assert kubernetes.read_plugin_version.__wrapped__() == "4.35.0-alpha.1792"
 
 
 def test_a_missing_python_package_is_a_failure(
