@@ -15,12 +15,11 @@ from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, is_hypothesis_test, settings
-from xdist.remote import Producer
-from xdist.scheduler import LoadScopeScheduling
 
 from dev.pihole import dnsmasq
-from pic.core import wording
+from pic.core import lazy_imports, wording
 from pic.core.supervisor import PS
+from pic.watch import preload
 from tests.support.installed import MISSING, end_without, skip_without
 from tests.support.planted import leaks
 from tests.support.systems import System, simulate
@@ -66,24 +65,6 @@ TOGETHER = {
 }
 
 
-class Scheduling(LoadScopeScheduling):  # type: ignore[misc]
-    """Hands tests out one by one, but those that share servers to one worker.
-
-    The group marks of pytest-xdist 3.8 have no effect with pytest 9.2.
-    """
-
-    def _split_scope(self, nodeid: str) -> str:
-        for group, places in TOGETHER.items():
-            if nodeid.startswith(places):
-                return group
-        return nodeid
-
-
-@pytest.hookimpl(optionalhook=True)
-def pytest_xdist_make_scheduler(config: pytest.Config, log: Producer) -> Scheduling | None:
-    return Scheduling(config, log) if config.getvalue("dist") == "loadgroup" else None
-
-
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     for item in items:
@@ -91,6 +72,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
             item.add_marker(pytest.mark.no_cover)
         if _folder(item) in LONG_RUNNING:
             item.add_marker(pytest.mark.timeout(LONG_LIMIT_SECONDS))
+        for group, places in TOGETHER.items():
+            if item.nodeid.startswith(places):
+                item.add_marker(pytest.mark.xdist_group(group))
     if hasattr(config, "workerinput"):
         items.sort(key=_turn)
 
@@ -100,6 +84,8 @@ def pytest_configure() -> None:
 
 
 def pytest_collection_finish() -> None:
+    # A lazy name would keep the stand-in of whichever test used it first.
+    lazy_imports.resolve_names(preload.UNUSED)
     # The watcher's tests collect garbage often, and would walk all collected tests each time.
     gc.freeze()
 

@@ -1,4 +1,4 @@
-# Runs the tests that install the newest Python or the newest packages, as a user does.
+# Runs the tests that install the newest packages, as a user does.
 # Someone else's release can make them fail on any day, so the workflow `release` does not wait for them.
 name: newest
 
@@ -20,7 +20,7 @@ jobs:
       fail-fast: false
       matrix:
         arguments:
-          - test-stranger # installs the newest Python, and runs make test on it
+          - test-stranger # runs make test in awkward surroundings
           - servers tutorial test-newest
     runs-on: ubuntu-24.04
     timeout-minutes: 90
@@ -31,8 +31,8 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
-      - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
-        with: {python-version: "3.11"}
+      - uses: actions/setup-python@6d4fd22b20465ccc0f7354476588e8df7c9ca0e0 # v7.1.0
+        with: {python-version-file: .python-version}
       # The workflow `test` explains these two steps.
       - run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update && sudo apt-get install --yes dnsmasq-base
@@ -47,9 +47,11 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
-      - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
-        with: {python-version: "3.11"}
+      - uses: actions/setup-python@6d4fd22b20465ccc0f7354476588e8df7c9ca0e0 # v7.1.0
+        with: {python-version-file: .python-version}
       - run: sudo apt-get update && sudo apt-get install --yes mmdebstrap debian-archive-keyring
+      - run: conda create --yes --prefix "$RUNNER_TEMP/micromamba" --override-channels --channel conda-forge micromamba
+      - run: sudo ln -s "$RUNNER_TEMP/micromamba/bin/micromamba" /usr/local/bin
       # sudo has a PATH of its own, which leads to another Python.
       - run: make setup
       - run: sudo make test-stock

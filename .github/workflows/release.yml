@@ -41,8 +41,8 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
-      - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
-        with: {python-version: "3.12"}
+      - uses: actions/setup-python@6d4fd22b20465ccc0f7354476588e8df7c9ca0e0 # v7.1.0
+        with: {python-version-file: .python-version}
       # Helm adds the chart's name and version, so without a folder it would overwrite an image named pic.
       - name: Name the image and the folder of the chart
         id: names
@@ -70,7 +70,7 @@ jobs:
           version=${GITHUB_REF_NAME#v}
           helm package deploy/chart --version "$version" --app-version "$version" --destination dist
           helm lint dist/*.tgz
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with: {name: dist, path: dist, if-no-files-found: error}
 
   publish:
@@ -93,7 +93,7 @@ jobs:
         run: python3 -m dev.releasing.release
       - name: Write the text of the draft
         run: python3 -m dev.releasing.draft > "$RUNNER_TEMP/draft.md"
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with: {name: dist, path: dist}
       - name: Log in to the registry
         env:
@@ -128,14 +128,14 @@ jobs:
       - name: Give the checked image its version
         run: docker buildx imagetools create --tag "$IMAGE:${GITHUB_REF_NAME#v}" "$(cat dist/image.txt)"
       # A repository that is not public can attest only on GitHub Enterprise Cloud.
-      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+      - uses: actions/attest-build-provenance@4d101475d8b20a2381f78447822ac1eab6504dd8 # v4.2.2
         if: github.event.repository.visibility == 'public' || vars.ATTEST_PRIVATE == 'true'
         with:
           subject-name: ${{ env.IMAGE }}
           subject-digest: ${{ steps.image.outputs.digest }}
           push-to-registry: true
           create-storage-record: false
-      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+      - uses: actions/attest-build-provenance@4d101475d8b20a2381f78447822ac1eab6504dd8 # v4.2.2
         if: github.event.repository.visibility == 'public' || vars.ATTEST_PRIVATE == 'true'
         with:
           subject-path: dist/*

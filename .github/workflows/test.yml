@@ -36,9 +36,9 @@ jobs:
       PIC_NEEDS_PROGRAMS: "1" # As in make ci, a test fails if it lacks a program or a namespace.
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {persist-credentials: false}
-      - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
-        with: {python-version: "3.11"}
+        with: {persist-credentials: false, fetch-depth: 0} # The test of an upgrade installs the last release.
+      - uses: actions/setup-python@6d4fd22b20465ccc0f7354476588e8df7c9ca0e0 # v7.1.0
+        with: {python-version-file: .python-version}
       # Without this, Ubuntu gives the tests no namespace for a network, mounts or processes.
       - run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
       # make servers unpacks some packages, and can refresh their lists only as root.

@@ -37,9 +37,9 @@ jobs:
       PIC_NEEDS_PROGRAMS: "1" # As in make ci, a test fails if it lacks a program or a namespace.
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {persist-credentials: false}
-      - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
-        with: {python-version: "3.11"}
+        with: {persist-credentials: false, fetch-depth: 0} # The test of an upgrade installs the last release.
+      - uses: actions/setup-python@6d4fd22b20465ccc0f7354476588e8df7c9ca0e0 # v7.1.0
+        with: {python-version-file: .python-version}
       # make servers needs the lists of packages, and some tests need namespaces.
       - if: matrix.arguments == 'test-all'
         run: |
@@ -51,7 +51,7 @@ jobs:
       - run: make ${{ matrix.arguments }} SEED="$SEED"
         env:
           CHAOS_LOGS: ${{ runner.temp }}/chaos
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: failure()
         with:
           name: findings-${{ strategy.job-index }}

@@ -160,6 +160,7 @@ helm = Program(
     "the tests of the chart are skipped",
     version_argument="version",
 )
+# The chart supports this older line too.
 helm3 = MajorVersion("helm3", "kubernetes-helm=3.19.0", _SKIPPED, version_argument="version")
 actionlint = Program("actionlint", "actionlint=1.7.12", _SKIPPED)
 kustomize = Program("kustomize", "kustomize=5.8.1", _SKIPPED, version_argument="version")
@@ -172,8 +173,8 @@ promtool = DebianProgram("promtool", "prometheus", _SKIPPED)
 lua = DebianProgram("lua5.1", "lua5.1", _SKIPPED)
 # Each start of act looks up the outbound address, so it runs only in a network namespace.
 act = Program("act", "act=0.2.87", _SKIPPED, version_argument=None)
-# gitlab-ci-local crashes on Node 20, and copies files with rsync.
-node = MajorVersion("node24", "nodejs=24.16.0", _SKIPPED)
+# gitlab-ci-local runs on Node, and copies files with rsync.
+node = MajorVersion("node26", "nodejs=26.10.0", _SKIPPED)
 rsync = Program("rsync", "rsync=3.4.4", _SKIPPED)
 gitlab_ci_local = NodeScript(
     "gitlab-ci-local",
@@ -185,13 +186,15 @@ gitlab_ci_local = NodeScript(
 # It checks that people with disabilities can use a page, and runs in the browser.
 axe = NodeScript(
     "axe-core",
-    "axe-core@4.14.1",
+    "axe-core@4.14.2",
     _SKIPPED,
     "axe.min.js",
-    "FHfa+lmNjQZfJz1q8wKqIDwC6DExcHt/pkjNQb09a3NPjCKg2rhu5qb2S4r76ASyFNNtuFooJpZe37OgudVGtQ==",
+    "POyDiMUcBlYvKLxbdT37keTrHmXPypL5mdSbI3teL1D0hVD4WyRkz/qSZ8xgS+xnHf10W2cd1Ss6VzMWX7cVWA==",
 )
+# What a user of 0.11.0 may have.
+old_python = Program("python3", "python=3.11", _SKIPPED, version_argument=None)
 _RENDERERS = (helm, helm3, kustomize, flux)
-_RUNNERS = (act, node, rsync, gitlab_ci_local)
+_RUNNERS = (act, node, rsync, gitlab_ci_local, old_python)
 
 if __name__ == "__main__":
     for program in (*_RENDERERS, traefik, actionlint, garage, gitea, promtool, lua, *_RUNNERS, axe):

@@ -18,6 +18,7 @@ from dev.toolchain.model import ControlPlaneBinaries
 from dev.toolchain.progress import Progress
 from dev.toolchain.ways import require_download_programs
 
+# The same Kubernetes as that of conda-forge, with which the tests run.
 RELEASE = "envtest-v1.34.1"
 # From envtest-releases.yaml of controller-tools. Each stands on one line, for a search.
 SHA512 = {

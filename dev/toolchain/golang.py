@@ -102,11 +102,11 @@ def _too_old(part: Part, needed: str, actual: str) -> str:
 
 def _needed(module: Path) -> str:
     directive = re.search(r"^go (\S+)$", (module / "go.mod").read_text(), re.MULTILINE)
-    return directive[1] if directive else "1.26"
+    return directive[1] if directive else "1.27"
 
 
 def _numbers(version: str) -> tuple[int, ...]:
-    """Parse "go1.26.8", "go1.27rc1" or "devel go1.27-abc" into numbers that can be compared."""
+    """Parse "go1.27.5", "go1.28rc1" or "devel go1.28-abc" into numbers that can be compared."""
     match = re.search(r"go(\d+)\.(\d+)(?:\.(\d+))?", version)
     return tuple(int(number or 0) for number in match.groups()) if match else (0,)
 

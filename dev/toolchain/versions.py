@@ -2,11 +2,11 @@
 
 import re
 
-PULUMI = "3.281.0"
+PULUMI = "3.281.0"  # the newest that the tests can build from Go modules
 PULUMI_MINIMUM = (3, 227)  # the first whose CLI has all that the tests use
 KUBERNETES = "1.37.3"  # from Go modules
-PACKAGED_KUBERNETES = "1.34"  # from conda-forge
-KUBERNETES_PLUGIN = "4.25.0"  # the SDK requests exactly this version
+PACKAGED_KUBERNETES = "1.34"  # the newest of conda-forge
+KUBERNETES_PLUGIN = "4.25.0"  # the newest Go module; the SDK requests exactly this version
 
 
 def parse_version(text: str) -> tuple[int, ...]:

@@ -67,7 +67,7 @@ class Machine:
         path.chmod(0o755)
         return path
 
-    def go(self, version: str = "go1.26.8", build: str = 'echo built > "$2"') -> None:
+    def go(self, version: str = "go1.27.8", build: str = 'echo built > "$2"') -> None:
         """Put a Go on PATH whose build runs a line of shell; $2 is the file to write."""
         variables = {
             "GOVERSION": version,
@@ -95,7 +95,7 @@ class Machine:
         for module in ("pulumi-cli", "kubernetes-plugin", "controlplane"):
             directory = self.root / name / "modules" / module
             directory.mkdir(parents=True)
-            files = {"go.mod": f"module {module}\n\ngo 1.26.6\n", "go.sum": ""} | dict(
+            files = {"go.mod": f"module {module}\n\ngo 1.27.6\n", "go.sum": ""} | dict(
                 sources or {}
             )
             for file, text in files.items():

@@ -80,7 +80,7 @@ def test_a_second_clone_builds_nothing(machine: Machine) -> None:
 
 @pytest.mark.parametrize(
     "sources",
-    [{"go.mod": "module controlplane\n\ngo 1.26.7\n"}, {"go.sum": "x h1:y\n"}, {"main.go": "//\n"}],
+    [{"go.mod": "module controlplane\n\ngo 1.27.7\n"}, {"go.sum": "x h1:y\n"}, {"main.go": "//\n"}],
     ids=["go.mod", "go.sum", "main.go"],
 )
 def test_changed_sources_cause_another_build(machine: Machine, sources: dict[str, str]) -> None:
@@ -97,7 +97,7 @@ def test_changed_sources_cause_another_build(machine: Machine, sources: dict[str
 def test_another_go_version_causes_another_build(machine: Machine) -> None:
     machine.go()
     first = build.ensure(machine.context(), CONTROLPLANE)
-    machine.go("go1.27.0")
+    machine.go("go1.28.0")
 
     assert build.ensure(machine.context(), CONTROLPLANE) != first
 
@@ -110,11 +110,11 @@ def test_a_missing_go_is_an_error_with_the_next_step(machine: Machine) -> None:
         1,
         "",
         "toolchain: pulumi: PIC_TOOLCHAIN=modules, but no go on PATH, but"
-        f" pulumi-resource-kubernetes needs Go 1.26.0 or newer: {NEXT_STEP}\n",
+        f" pulumi-resource-kubernetes needs Go 1.27.0 or newer: {NEXT_STEP}\n",
     )
 
 
-@pytest.mark.parametrize("version", ["go1.21.13", "go1.26.5", "devel +0123456"])
+@pytest.mark.parametrize("version", ["go1.21.13", "go1.27.5", "devel +0123456"])
 def test_a_go_that_is_too_old_is_an_error_with_the_next_step(
     machine: Machine, version: str
 ) -> None:
@@ -124,18 +124,18 @@ def test_a_go_that_is_too_old_is_an_error_with_the_next_step(
         build.ensure(machine.context(), PULUMI_CLI)
 
     assert (
-        str(raised.value) == f"pulumi needs Go 1.26.6 or newer, but PATH has {version}: {NEXT_STEP}"
+        str(raised.value) == f"pulumi needs Go 1.27.6 or newer, but PATH has {version}: {NEXT_STEP}"
     )
 
 
 def test_a_go_that_refuses_the_module_is_an_error_with_the_next_step(machine: Machine) -> None:
-    machine.program("go", "echo 'go: go.mod requires go >= 1.26.6' >&2; exit 1")
+    machine.program("go", "echo 'go: go.mod requires go >= 1.27.6' >&2; exit 1")
 
     with pytest.raises(ToolchainError) as raised:
         build.ensure(machine.context(), PULUMI_CLI)
 
     assert str(raised.value) == (
-        "pulumi needs Go 1.26.6 or newer, but PATH has go: go.mod requires go >= 1.26.6: "
+        "pulumi needs Go 1.27.6 or newer, but PATH has go: go.mod requires go >= 1.27.6: "
         f"{NEXT_STEP}"
     )
 

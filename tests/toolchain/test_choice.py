@@ -77,7 +77,7 @@ def test_the_error_about_a_missing_plugin_says_how_to_install_it(machine: Machin
 
 
 def test_a_cli_without_a_language_host_is_not_used(machine: Machine) -> None:
-    cli = machine.program("pulumi", "echo v3.274.1")
+    cli = machine.program("pulumi", "echo v3.281.0")
     machine.environ["PIC_TOOLCHAIN"] = "path"
 
     with pytest.raises(ToolchainError) as raised:
@@ -102,7 +102,7 @@ def test_modules_can_be_forced_despite_a_cli_on_path(machine: Machine) -> None:
 
 
 def test_a_finished_download_is_not_repeated(machine: Machine) -> None:
-    root = machine.root / "cache" / "download-3.274.1-4.25.0"
+    root = machine.root / "cache" / "download-3.281.0-4.25.0"
     plugin = root / "home" / "plugins" / "resource-kubernetes-v4.25.0"
     fetch = f"mkdir -p {plugin}; touch {plugin}/pulumi-resource-kubernetes"
     machine.program("cli", fetch, "web")
@@ -175,7 +175,7 @@ def test_the_error_when_no_way_works_has_the_reason_for_each(machine: Machine) -
         "pulumi: none of its sources works\n"
         "  path: no pulumi on PATH\n"
         "  download: the download of pulumi failed: no network\n"
-        "  modules: no go on PATH, but pulumi-resource-kubernetes needs Go 1.26.6 or newer: "
+        "  modules: no go on PATH, but pulumi-resource-kubernetes needs Go 1.27.6 or newer: "
         'put such a Go first on PATH, or see "The toolchain" in dev/README.md'
     )
 

@@ -9,6 +9,7 @@ require (
 	k8s.io/kubernetes v1.37.3
 )
 
+// These stay as the modules above choose them, so that the build equals their release.
 require (
 	cel.dev/expr v0.25.2 // indirect
 	cyphar.com/go-pathrs v0.2.5 // indirect

@@ -5,6 +5,7 @@ go 1.27.0
 // The published name of release 4.25.0.
 require github.com/pulumi/pulumi-kubernetes/provider/v4 v4.0.0-20260115033456-f47bc2d6f199
 
+// These stay as the modules above choose them, so that the build equals their release.
 require (
 	cel.dev/expr v0.25.3 // indirect
 	dario.cat/mergo v1.0.1 // indirect

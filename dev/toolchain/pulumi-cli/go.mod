@@ -4,6 +4,7 @@ go 1.27.0
 
 require github.com/pulumi/pulumi/pkg/v3 v3.281.0
 
+// These stay as the modules above choose them, so that the build equals their release.
 require (
 	cel.dev/expr v0.25.3 // indirect
 	charm.land/bubbles/v2 v2.1.0 // indirect
