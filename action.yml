@@ -66,20 +66,29 @@ runs:
     - name: Prepare
       id: prepare
       shell: bash
+      env:
+        # A review installs the pic of the target branch.
+        COMMIT: ${{ (inputs.verb == 'diff' || inputs.verb == 'preview') && inputs.base || 'HEAD' }}
       run: |
         folder=$(mktemp -d "$RUNNER_TEMP/pic.XXXXXX")
         mkdir "$folder/out"
         echo "folder=$folder" >> "$GITHUB_OUTPUT"
         lock="$GITHUB_ACTION_PATH/requirements.txt"
-        # A copy of this action in a project has no lock of its own.
-        [ -f "$lock" ] || lock=requirements.txt
+        if [ -f "$lock" ]; then
+          cp "$GITHUB_ACTION_PATH/.python-version" "$folder"
+        else
+          # A copy of this action in a project has neither a lock nor a Python of its own.
+          lock=requirements.txt
+          git cat-file blob "$COMMIT:.python-version" > "$folder/.python-version" 2> /dev/null ||
+            cp .python-version "$folder"
+        fi
         echo "gitea=${GITEA_ACTIONS:-${FORGEJO_ACTIONS:-}}" >> "$GITHUB_OUTPUT"
         echo "lock=$(git hash-object --stdin < "$lock")" >> "$GITHUB_OUTPUT"
-    - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
+    - uses: actions/setup-python@6d4fd22b20465ccc0f7354476588e8df7c9ca0e0 # v7.1.0
       with:
-        python-version: "3.12"
+        python-version-file: ${{ steps.prepare.outputs.folder }}/.python-version
     # A cache is an archive that the runner unpacks, so only the job without secrets uses one.
-    - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+    - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       if: ${{ inputs.cache == 'true' && inputs.verb == 'diff' }}
       with:
         path: ${{ runner.temp }}/pic-cache
@@ -94,10 +103,10 @@ runs:
         PIC_FORK: ${{ github.event.pull_request.head.repo.full_name != github.repository }}
       run: sh "$GITHUB_ACTION_PATH/deploy/ci/install.sh" "$FOLDER/venv"
     # Without a command, this action only installs the CLI.
-    - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
+    - uses: pulumi/actions@0ce33695f880624d4f27bd6db25e680c7df4d551 # v7.2.0
       if: ${{ inputs.verb == 'up' || inputs.verb == 'preview' || inputs.verb == 'drift' }}
       with:
-        pulumi-version: 3.274.1
+        pulumi-version: 3.281.0
     - name: Install Pulumi's Kubernetes plugin
       if: ${{ inputs.verb == 'up' || inputs.verb == 'preview' || inputs.verb == 'drift' }}
       shell: bash
@@ -148,7 +157,7 @@ runs:
         FOLDER: ${{ steps.prepare.outputs.folder }}
       run: rm -rf "$FOLDER/kubeconfig" "$FOLDER"/pic-kubeconfig-*
     # Also after a refusal: the report says what the guard refused.
-    - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+    - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
       if: ${{ !cancelled() && steps.prepare.outputs.folder && (inputs.verb != 'diff' || inputs.comment == 'true') }}
       # This action refuses every server but GitHub's, unless the runner patches it.
       continue-on-error: ${{ steps.prepare.outputs.gitea == 'true' }}

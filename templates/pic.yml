@@ -58,8 +58,8 @@ spec:
       default: "true"
       options: ["true", "false"]
     image:
-      description: An image with Python and git, for the jobs that need no engine.
-      default: python:3.12.12-bookworm
+      description: An image with Python 3.15 and git, for the jobs that need no engine.
+      default: python:3.15.3-trixie
     stage:
       description: The stage of the jobs.
       default: deploy
@@ -95,6 +95,8 @@ spec:
     - sh "$folder/pic/deploy/ci/install.sh" "$folder/venv"
     - |
       if [ "$PIC_INPUT_VERB" = up ] || [ "$PIC_INPUT_VERB" = drift ]; then
+        command -v pulumi || curl -fsSL https://get.pulumi.com | sh -s -- --no-edit-path --version 3.281.0
+        export PATH="$PATH:$HOME/.pulumi/bin"
         version=$("$folder/venv/bin/python" -I -c 'from importlib.metadata import version; print(version("pulumi-kubernetes"))')
         pulumi plugin install resource kubernetes "$version" --exact
       fi
@@ -102,10 +104,8 @@ spec:
 
 .pic-engine-$[[ inputs.stack ]]:
   extends: .pic-$[[ inputs.stack ]]
-  image:
-    name: pulumi/pulumi-python-3.12:3.274.1
-    # The entrypoint of the image is the CLI, which cannot run a job script.
-    entrypoint: [""]
+  # Pulumi's own images have too old a Python, so the script downloads the CLI.
+  image: python:3.15.3-trixie
   # Only for AWS_ROLE_ARN. It is valid as long as the job may run.
   id_tokens:
     PIC_ID_TOKEN: {aud: sts.amazonaws.com}
@@ -142,6 +142,7 @@ pic-diff-$[[ inputs.stack ]]:
         - "Pulumi.yaml"
         # pic itself, and its pipelines
         - "requirements.txt"
+        - ".python-version"
         - "vendor/pic-*/**/*"
         - ".gitlab/pic/**/*"
         - ".gitlab-ci.yml"

@@ -60,6 +60,8 @@ if [ ! -f "$here/pic/__main__.py" ]; then
 fi
 
 if [ -f "$checkout/pic/__main__.py" ]; then
+    # With too old a Python, this says what to do. pip would only miss some wheel.
+    python -I "$checkout/pic/__init__.py"
     # pip checks the hash of a cached wheel too, so a branch cannot poison the cache.
     "$1/bin/python" -I -m pip install --quiet --only-binary :all: --require-hashes \
         --requirement "$checkout/requirements.txt"

@@ -1,4 +1,4 @@
-"""Runs `make test` as a stranger would: on the newest Python, in awkward surroundings.
+"""Runs `make test` as a stranger would: with another build of Python, in awkward surroundings.
 
 The copy of the checkout has a space in its path and no `.git`. The user is not root, has only
 loopback, and has personal settings for git, the terminal, pic and Pulumi.
@@ -18,8 +18,8 @@ from dev.runners import network
 from dev.toolchain import conda
 from dev.toolchain.context import CHECKOUT, Context
 from dev.toolchain.errors import ToolchainError
+from pic.core.version import PYTHON
 
-NEWEST_PYTHON = "3.15"
 GIT_SETTINGS = """\
 [commit]
 gpgsign = true
@@ -82,7 +82,7 @@ def run_as_stranger(command: Sequence[str], home: Path, checkout: Path) -> int:
 def main() -> int:
     """Prepare the surroundings, run the tests, and remove everything again."""
     parser = argparse.ArgumentParser(prog="test-stranger", description=__doc__)
-    parser.add_argument("--python", default=NEWEST_PYTHON, help="a version that conda-forge has")
+    parser.add_argument("--python", default=PYTHON, help="a version that conda-forge has")
     parser.add_argument("--target", default="test", help="another target, such as test-python")
     options = parser.parse_args()
     if obstacle := network.obstacle():

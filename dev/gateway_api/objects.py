@@ -4,7 +4,7 @@ from typing import Any
 
 from pic.model.names import GATEWAY_API
 
-Object = dict[str, Any]
+type Object = dict[str, Any]
 WEB: Object = {"name": "web", "port": 80}
 HOST = "app.example.com"
 

@@ -1,36 +1,43 @@
-"""Makes the two base images of deploy/Containerfile from Debian's packages and the toolchain."""
+"""Makes the two base images of deploy/Containerfile from Debian, conda-forge and the toolchain."""
 
+import shlex
+import sys
 import tempfile
 from pathlib import Path
 
 from dev.image.store import Store, named
+from dev.setup import conda_python
 from dev.toolchain import layout
 from dev.toolchain.model import Engine, plugin_binary
+from pic.core.version import PYTHON
 
-SUITE = "bookworm"
-PYTHON = "3.11"  # the version in that suite
+SUITE = "trixie"
 _HERE = Path(__file__).parent
 _HOST = "pulumi-language-python"
 _BOOTSTRAP = (
     "--variant=essential",
-    "--include=python3-venv,python-is-python3",
     # The official image has these too. The wheel of gRPC links to libstdc++.
     "--include=ca-certificates,libstdc++6,netbase,passwd,tzdata",
     *(f"--dpkgopt=path-exclude=/usr/share/{folder}/*" for folder in ("man", "info", "locale")),
+    # The official image has its Python there.
+    "--customize-hook=for name in python python3; do"
+    f' ln -s {conda_python.INTERPRETER} "$1/usr/local/bin/$name"; done',
     # These name the mirror, the name server and the machine of the build.
     '--customize-hook=cd "$1" && rm -rf etc/apt/sources.list* etc/hostname etc/resolv.conf',
 )
 
 
 def python_base(store: Store, mirrors: list[str]) -> str:
-    """Return the name of an image with Debian and its Python; make it if the store lacks it."""
+    """Return the name of an image with Debian and Python; make it if the store lacks it."""
     file = _HERE / "python.Containerfile"
-    image = named("pic-python", [SUITE, *_BOOTSTRAP, file.read_bytes()])
+    image = named("pic-python", [SUITE, PYTHON, *_BOOTSTRAP, file.read_bytes()])
     if not store.has(image):
         store.echo(f"image: installing Debian {SUITE} with Python {PYTHON}")
         with tempfile.TemporaryDirectory() as folder:
             archive = Path(folder, "debian.tar")
-            store.run(["mmdebstrap", "--quiet", *_BOOTSTRAP, SUITE, archive, *mirrors])
+            install = shlex.join([sys.executable, conda_python.__file__])
+            hook = f'--customize-hook={install} "$1"'
+            store.run(["mmdebstrap", "--quiet", *_BOOTSTRAP, hook, SUITE, archive, *mirrors])
             store.build(image, file, Path(folder))
     return image
 

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from dev.image.bases import PYTHON
 from dev.image.store import ISOLATION, Store, named
 from dev.toolchain.errors import ToolchainError
+from pic.core.version import PYTHON
 
 LOCKS = ("requirements.txt", "deploy/backends.txt", "deploy/installers.txt")
 

@@ -14,7 +14,7 @@ pictures: toolchain ## Draws the pictures of the manual; needs Chromium
 # Each command names its platforms, so that every machine writes the same files. The lock for users has all, because macOS needs psutil.
 # A release must be a week old, because most malicious or broken ones are withdrawn within days.
 lock: COMPILE = $(VENV)/bin/uv pip compile --quiet --upgrade --no-strip-extras --generate-hashes --no-header --no-annotate \
-  --python-version $(file < .python-version) --exclude-newer "7 days"
+  --python-version $(OLDEST_PYTHON) --exclude-newer "7 days"
 lock: setup ## Upgrades the lock files to the latest releases
 	@for out in "requirements.txt --universal" "requirements-dev.txt --extra dev --python-platform linux"; do \
 	  $(COMPILE) --constraint dev/constraints.txt pyproject.toml --output-file $$out || exit; done

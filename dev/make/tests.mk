@@ -36,7 +36,7 @@ compare: setup ## Lists where the checkout behaves unlike a commit; BASE=main HI
 test-newest: toolchain ## Tests the program, the providers and the driver with the newest Pulumi SDKs
 	@dev/checks/newest_sdks.sh
 
-test-stranger: setup ## Runs make test on the newest Python, in awkward surroundings; ARGS="--python 3.13"
+test-stranger: setup ## Runs make test in awkward surroundings; ARGS="--target test-python"
 	@$(PY) -m dev.checks.stranger $(ARGS)
 
 test-stock: setup ## Installs pic and runs make test on a stock Debian 13; needs root; ARGS="--suite bookworm"

@@ -15,11 +15,11 @@ one resource in Pangolin for each host.
 
 ## Install the command
 
-You need Python 3.11 or newer, and pipx. Download `{wheel}` and `{constraints}` from *Assets* \
-below, and run this in their folder:
+You need [Python 3.15 and uv]({files}/docs/install.md#python-and-uv). Download `{wheel}` and \
+`{constraints}` from *Assets* below, and run this in their folder:
 
 ```sh
-pipx install --force ./{wheel} --pip-args "--constraint '$PWD'/{constraints}"
+uv tool install --force --python 3.15 ./{wheel} --constraints {constraints}
 export PATH=~/.local/bin:$PATH
 pic --version
 ```

@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import fields, is_dataclass
 from functools import cache
-from typing import Any, cast, get_args, get_origin, get_type_hints
+from typing import Any, TypeAliasType, cast, get_args, get_origin, get_type_hints
 
 from pic.core.json_values import MalformedError, as_list, as_map
 
@@ -23,6 +23,8 @@ def restore[T](kind: type[T], value: object) -> T:
 
 
 def _restore_value(kind: Any, value: object) -> object:
+    if isinstance(kind, TypeAliasType):
+        return _restore_value(kind.__value__, value)
     origin = get_origin(kind)
     arguments = get_args(kind)
     if origin in (dict, Mapping):

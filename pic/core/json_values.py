@@ -7,7 +7,7 @@ null is the same as an absent field, as for the API server.
 
 from collections.abc import Mapping, Sequence
 
-Raw = Mapping[str, object]
+type Raw = Mapping[str, object]
 _NOTHING: Raw = {}
 _INT32 = 2**31
 # Nearly every map is a dict, and the check for an abstract class takes five times as long.

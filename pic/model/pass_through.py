@@ -19,7 +19,7 @@ from dataclasses import dataclass
 
 from pic.core.json_values import as_int, as_str
 
-Value = str | bool | int
+type Value = str | bool | int
 
 _LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?"
 HOST_PATTERN = rf"(?:{_LABEL}\.)*{_LABEL}"

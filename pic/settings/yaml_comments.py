@@ -63,11 +63,11 @@ def _split_lines(text: str) -> Iterator[tuple[str, str]]:
     ends: dict[int, int] = {}
     for token in yaml.scan(text):
         # Only a token that a program has made lacks its marks.
-        start, end = cast("tuple[yaml.Mark, yaml.Mark]", (token.start_mark, token.end_mark))
-        for number in range(start.line, end.line):
+        first, last = cast("tuple[yaml.Mark, yaml.Mark]", (token.start_mark, token.end_mark))
+        for number in range(first.line, last.line):
             ends[number] = len(lines[number])
-        if end.index > start.index:
-            ends[end.line] = end.column
+        if last.index > first.index:
+            ends[last.line] = last.column
     for number, line in enumerate(lines):
         end = ends.get(number, 0)
         yield line[:end], line[end:].rstrip()

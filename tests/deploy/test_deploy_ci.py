@@ -205,8 +205,8 @@ def test_everything_is_pinned() -> None:
     local_files = {PIC, "./.github/workflows/test.yml"}
     assert {action for action in actions if not pinned.fullmatch(action)} == local_files
     assert {job["runs-on"] for job in jobs().values()} == {"ubuntu-24.04"}
-    assert versions == {PULUMI}
-    assert names == {"python:3.12.12-bookworm", f"pulumi/pulumi-python-3.12:{PULUMI}"}
+    assert {*versions, *re.findall(r"get\.pulumi\.com .* --version (\S+)", texts)} == {PULUMI}
+    assert names == {"python:3.15.3-trixie"}
 
 
 def test_a_checkout_keeps_no_token() -> None:

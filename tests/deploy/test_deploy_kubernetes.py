@@ -235,7 +235,7 @@ def arguments() -> dict[str, str]:
 
 def test_the_image_has_the_tested_versions() -> None:
     assert arguments() == {
-        "PYTHON": "3.12.15-slim-bookworm",
+        "PYTHON": "3.15.3-slim-trixie",
         "PYTHON_DIGEST": "",
         "PYTHON_IMAGE": "python:${PYTHON}${PYTHON_DIGEST}",
         "PULUMI": PULUMI,

@@ -39,7 +39,7 @@ def test_the_code_of_a_pull_request_gets_no_secret_and_cannot_write(name, for_a_
     assert workflow[True] == {"pull_request": None, "push": {"branches": ["main"]}, **for_a_release}
     for job in workflow["jobs"].values():
         assert job["permissions"] == {"contents": "read"}
-        assert job["steps"][0]["with"] == {"persist-credentials": False}
+        assert job["steps"][0]["with"]["persist-credentials"] is False
     assert "secrets." not in text
 
 

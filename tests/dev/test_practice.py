@@ -32,10 +32,10 @@ def test_the_environment_keeps_the_path_of_the_shell_that_reads_it(tmp_path):
 
     shell = subprocess.run(
         ["/bin/sh", "-c", f'{lines}\necho "$PATH $ORG"'],
-        env={"PATH": "/of/pipx"},
+        env={"PATH": "/of/uv"},
         capture_output=True,
         text=True,
         check=True,
     )
 
-    assert shell.stdout == f"{tmp_path}:/of/pipx home\n"
+    assert shell.stdout == f"{tmp_path}:/of/uv home\n"

@@ -27,10 +27,10 @@ def find_command(text, beginning):
 def test_the_commands_name_the_downloaded_files_and_the_published_chart(version, of_wheel):
     text = draft.render_text({**NAMES, "GITHUB_REF": f"refs/tags/v{version}"})
 
-    assert find_command(text, "pipx install")[3:] == [
+    assert find_command(text, "uv tool install")[6:] == [
         f"./pangolin_ingress_controller-{of_wheel}-py3-none-any.whl",
-        "--pip-args",
-        "--constraint '$PWD'/constraints.txt",
+        "--constraints",
+        "constraints.txt",
     ]
     chart = ["oci://images.example/acme/charts/pic", "--version", version]
     assert find_command(text, "helm install")[3:6] == chart

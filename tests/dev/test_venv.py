@@ -24,8 +24,13 @@ def make_environment(folder, prelude):
 
 @pytest.mark.parametrize(
     ("marker", "pip", "is_kept"),
-    [(".ready", "exit 0", True), (".ready", "exit 1", False), ("other", "exit 0", False)],
-    ids=["whole", "without pip", "interrupted"],
+    [
+        (".ready", "exit 0", True),
+        (".ready", "exit 1", False),
+        (".ready", 'test "$1" = -m', False),
+        ("other", "exit 0", False),
+    ],
+    ids=["whole", "without pip", "with an old Python", "interrupted"],
 )
 def test_only_a_whole_environment_is_kept(tmp_path, marker, pip, is_kept):
     folder = tmp_path / ".venv"
@@ -41,7 +46,10 @@ def test_only_a_whole_environment_is_kept(tmp_path, marker, pip, is_kept):
 
 @pytest.mark.parametrize(
     ("prelude", "fact"),
-    [("sys.version_info = (3, 10, 0)", "is 3.10"), ("sys.modules['ensurepip'] = None", "-venv")],
+    [
+        ("sys.version_info = (3, 14, 0)", "3.14, so run uv"),
+        ("sys.modules['ensurepip'] = None", "-venv"),
+    ],
 )
 def test_an_unfit_python_is_named_before_anything_is_made(tmp_path, prelude, fact):
     result = make_environment(tmp_path / ".venv", prelude)

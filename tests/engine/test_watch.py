@@ -1,6 +1,7 @@
 """Tests the resident watcher, with the real engine and a real API server."""
 
 import json
+import sys
 
 from dev.controlplane.faults import Reset, forward
 from dev.controlplane.proxy import proxied
@@ -123,3 +124,27 @@ def test_a_run_that_is_stopped_with_the_watcher_leaves_no_lock(stage: Stage) -> 
     assert len(forgotten) <= PARALLEL
     repair = stage.pic("up")
     assert (repair.code, sorted(stage.identities())) == (0, sorted(map(stage.host, words)))
+
+
+def test_a_running_watcher_imports_nothing_from_its_installation(stage: Stage) -> None:
+    prefix = "pangolin.ingress.k8s.io"
+    stage.ingress("web", "www", annotations={f"{prefix}/sso": "true"})
+
+    with watching(stage, "--publish", python_flags=("-X", "importtime")) as watcher:
+        watcher.wait_for_runs(1)
+        pattern = {"path": "/v[0-9]+", "pathType": "ImplementationSpecific"}
+        spec = stage.ingress("api", "api", "xn--bcher-kva")["spec"]
+        spec["rules"][0]["http"]["paths"][0] |= pattern
+        stage.cluster.apply("Ingress", stage.name, "api", spec, {f"{prefix}/path-regex": "true"})
+        stage.ingress("web", "www", annotations={"nginx.ingress.kubernetes.io/auth-url": "x"})
+        watcher.wait_for("--acknowledge")
+        assert watcher.get("/metrics")[0] == 200
+        assert watcher.terminate() == 0
+
+    start = next(index for index, line in enumerate(watcher.lines) if "watching for" in line)
+    imports = [line for line in watcher.lines if line.startswith("import time:")]
+    later = {
+        line.split()[-1].partition(".")[0] for line in imports if line in watcher.lines[start:]
+    }
+    assert imports
+    assert later - sys.stdlib_module_names == set()

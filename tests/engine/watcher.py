@@ -6,7 +6,7 @@ import signal
 import subprocess
 import threading
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -79,10 +79,21 @@ class Watcher:
 
 @contextmanager
 def watching(
-    stage: Stage, *arguments: str, env: Mapping[str, str] | None = None
+    stage: Stage,
+    *arguments: str,
+    env: Mapping[str, str] | None = None,
+    python_flags: Sequence[str] = (),
 ) -> Iterator[Watcher]:
     """Run a watcher until the block ends; if the block fails, the error has the log as well."""
-    command = (str(stage.workspace.python), "-m", "pic", "watch", "--stack", stage.name)
+    command = (
+        str(stage.workspace.python),
+        *python_flags,
+        "-m",
+        "pic",
+        "watch",
+        "--stack",
+        stage.name,
+    )
     with stage.workspace.start(*command, "--listen", "127.0.0.1:0", *arguments, env=env) as process:
         watcher = Watcher(process)
         reader = threading.Thread(target=watcher.read)

@@ -2,6 +2,7 @@
 
 import re
 import shutil
+import subprocess
 
 import pytest
 
@@ -40,6 +41,8 @@ def project(plane, tools, tutorial):
     with bare_workspace(tools, plane.kubeconfig, PULUMI_STACK="shop", PYTHONPATH="") as folder:
         (folder.path / ".venv").unlink()
         (folder.path / ".venv").symlink_to(tutorial.venv)
+        # Pulumi lists the packages with pip, which an environment of uv lacks.
+        subprocess.run([folder.python, "-m", "ensurepip"], capture_output=True, check=True)
         for name in ("Pulumi.yaml", "__main__.py", "requirements.txt"):
             shutil.copy(EXAMPLE / name, folder.path)
         folder.pulumi("stack", "init", "shop", "--no-select")

@@ -1,6 +1,5 @@
 """Types the README, the tutorial and the guides into one shell, in the practice environment.
 
-PIC_TUTORIAL_PYTHON names the Python to install into (default: `python3` on PATH).
 PIC_TUTORIAL_SOURCE is `checkout`, the default; `wheel`: what `make wheel` builds; or `git`: the
 last commit of this checkout, by its URL.
 """
@@ -8,7 +7,6 @@ last commit of this checkout, by its URL.
 import os
 import re
 import shlex
-import shutil
 import sys
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
@@ -168,7 +166,7 @@ STEPS = [
 ]
 COMMANDS = [step for step in STEPS if isinstance(step, Command)]
 NEXT = "the next command"
-INSTALL = "pipx install --force"
+INSTALL = "uv tool install --force --python 3.15"
 SOURCES = {
     "checkout": f"{INSTALL} .",
     "wheel": f"make wheel && {INSTALL} dist/*.whl",
@@ -208,30 +206,25 @@ def _lines() -> Iterator[str]:
             yield f"echo {NEXT}; {as_chosen(step.text)} || exit"
 
 
-def _confine_pipx(folder):
-    """Return the variables that keep pipx away from the user's own installation of pic."""
-    python = os.environ.get("PIC_TUTORIAL_PYTHON") or "python3"
+def _confine_uv(folder):
+    """Return the variables that keep uv away from the user's own installation of pic."""
     return {
-        "PIPX_HOME": str(folder / "pipx"),
-        "PIPX_SHARED_LIBS": str(folder / "pipx" / "shared"),
-        "PIPX_BIN_DIR": str(folder / ".local" / "bin"),
-        "PIPX_MAN_DIR": str(folder / "man"),
-        "PIPX_COMPLETION_DIR": str(folder / "completion"),
-        "PIPX_DEFAULT_PYTHON": shutil.which(python) or python,
-        # pipx would find the uv of the checkout, which a reader need not have.
-        "PIPX_DEFAULT_BACKEND": "pip",
+        "UV_TOOL_DIR": str(folder / "tools"),
+        "UV_TOOL_BIN_DIR": str(folder / ".local" / "bin"),
+        "UV_PYTHON_DOWNLOADS": "never",
+        "UV_SYSTEM_CERTS": "true",
     }
 
 
 def type_commands(plane: ControlPlane, tools: Toolchain, folder: Path) -> Typed:
     kubectl = shlex.join([*tools.controlplane.kubectl, f"--cache-dir={folder}"])
     script = [f'kubectl() {{ command {kubectl} "$@"; }}', AT_TERMINAL]
-    script += [f'pipx() {{ {shlex.quote(sys.executable)} -m pipx "$@"; }}']
+    script += [f'uv() {{ {shlex.quote(sys.executable)} -m uv "$@"; }}']
     script += ["unset PULUMI_BACKEND_URL PULUMI_CONFIG_PASSPHRASE"]
-    # pipx needs the user's home for pip's settings, but no login to Pulumi may count.
+    # uv needs the user's home for its settings, but no login to Pulumi may count.
     variables = read_installer_variables() | tools.environment()
     variables["PULUMI_CREDENTIALS_PATH"] = str(folder)
-    variables |= {"TMPDIR": str(folder), **COMMITTER, **_confine_pipx(folder)}
+    variables |= {"TMPDIR": str(folder), **COMMITTER, **_confine_uv(folder)}
     with practice.create_pangolin() as pangolin:
         script += [practice.functions(pangolin), *_lines()]
         variables |= practice.variables(pangolin)
@@ -240,4 +233,4 @@ def type_commands(plane: ControlPlane, tools: Toolchain, folder: Path) -> Typed:
             shell.start("bash", "-c", "\n".join(script)) as process,
         ):
             printed, _ = process.communicate(timeout=900)
-    return Typed(process.returncode, printed, folder / "pipx" / "venvs" / DISTRIBUTION)
+    return Typed(process.returncode, printed, folder / "tools" / DISTRIBUTION)

@@ -9,6 +9,7 @@ import yaml
 
 from dev.runners import network
 from dev.setup import programs
+from pic.core.version import PYTHON
 from tests.runners.machine import Result
 from tests.runners.project import BRANCH, MAIN, Project
 from tests.runners.source import REPOSITORY, Source
@@ -20,14 +21,21 @@ _FLAGS = (
     *("--no-cache-server", "--cache-server-addr=127.0.0.1", "--artifact-server-addr=127.0.0.1"),
     *("--action-offline-mode", "--use-new-action-cache", "--concurrent-jobs=1"),
 )
+# As the real one, it fails without its file, or for a version that it does not have.
+_SETUP_PYTHON = f"""
+version="${{{{ inputs.python-version }}}}"
+[ -n "$version" ] || version=$(cat "${{{{ inputs.python-version-file }}}}")
+[ "$version" = {PYTHON} ] && echo "$PYTHON_BIN" >> "$GITHUB_PATH"
+"""
 # The scripts that stand in for the actions of others. act has a checkout of its own.
 _ACTIONS = {
     "actions/cache": "true",
-    "actions/setup-python": "true",
+    "actions/setup-python": _SETUP_PYTHON,
     "actions/upload-artifact": 'cp -R "${{ inputs.path }}" "$ARTIFACTS/${{ inputs.name }}"',
     "aws-actions/configure-aws-credentials": "false",
     "pulumi/actions": 'echo "$PULUMI_BIN" >> "$GITHUB_PATH"',
 }
+_INPUTS = ("name", "path", "python-version", "python-version-file")
 _REPOSITORY = {"full_name": "acme/apps", "default_branch": MAIN, "html_url": "https://git.example"}
 
 
@@ -89,6 +97,7 @@ class Act:
         given = {
             "GITHUB_REPOSITORY": _REPOSITORY["full_name"],
             "ARTIFACTS": folder / "artifacts",
+            "PYTHON_BIN": machine.folder / "bin",
             "PULUMI_BIN": machine.tools.bin,
             **variables,
         }
@@ -118,7 +127,7 @@ class Act:
         for name, commit in set(re.findall(r"uses: (\S+)@(\w+)", text)):
             if name in _ACTIONS:
                 steps = [{"run": _ACTIONS[name], "shell": "bash"}]
-                inputs = {it: {"description": it} for it in ("name", "path")}
+                inputs = {it: {"description": it} for it in _INPUTS}
                 action = {"inputs": inputs, "runs": {"using": "composite", "steps": steps}}
                 (folder / name).mkdir(parents=True)
                 (folder / name / "action.yml").write_text(yaml.safe_dump(action))

@@ -91,8 +91,7 @@ class GitLabCiLocal:
             given |= self.forge.environment(READING)
         file = clone.with_name("variables.yml")
         file.write_text(json.dumps(given | self._stored()))
-        # The image of a job has the CLI.
-        folders = (machine.tools.bin, machine.variables["PATH"], required(programs.rsync).parent)
+        folders = (machine.variables["PATH"], required(programs.rsync).parent)
         command = [required(programs.node), required(programs.gitlab_ci_local), "--no-color"]
         command += [f"--variables-file={file}", f"--ignore-predefined-vars={','.join(given)}"]
         # tests/deploy checks the schema, which would take half of the time here.

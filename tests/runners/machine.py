@@ -30,6 +30,13 @@ if [ "$2 $3" != "-m venv" ] || [ -z "$HAS_PACKAGES" ]; then exec {python} "$@"; 
 printf '#!/bin/sh\\nexec "%s/bin/python" -I -m pip "$@"\\n' "$PWD" > bin/pip && chmod +x bin/pip
 cd lib/python*/site-packages && echo {packages} > tests.pth
 """
+# It answers only for Pulumi's installer, with a script that links the toolchain's CLI.
+_CURL = """#!/bin/sh
+[ "$*" = "-fsSL https://get.pulumi.com" ] || exit 6
+cat <<'END'
+[ "$*" = "--no-edit-path --version {version}" ] && mkdir -p ~/.pulumi && ln -sfn {bin} ~/.pulumi/bin
+END
+"""
 _SITECUSTOMIZE = """import os, sys
 if "--require-hashes" in sys.orig_argv and os.path.isfile(sys.orig_argv[-1]):
     os._exit(0)
@@ -109,6 +116,8 @@ def open_machine(tools: Toolchain, folder: Path) -> Iterator[Machine]:
     script = _PYTHON.format_map({name: shlex.quote(it) for name, it in paths.items()})
     for name in ("python", "python3"):
         write_executable(folder / "bin" / name, script)
+    curl = _CURL.format(version=versions.PULUMI, bin=shlex.quote(str(tools.bin)))
+    write_executable(folder / "bin/curl", curl)
     with _mirror(tools) as mirror:
         variables = {
             # This turns off the engine's own download, so only a step of the job gets the plugin.

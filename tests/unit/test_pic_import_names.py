@@ -19,6 +19,9 @@ MODULE_NAME = re.compile(r"(pic(?:\.\w+)+)\.?(?::[\w.]*)?")
 NEVER_IMPORTED = {
     ("pic.backend.plugins", "pic.pangolin_api.plugin"),
     ("pic.backend.plugins", "pic.pihole.plugin"),
+    # The watcher names these in order to leave them out.
+    ("pic.watch.preload", "pic.cli.common.component"),
+    ("pic.watch.preload", "pic.cli.main.pages"),
 }
 
 

@@ -16,7 +16,7 @@ MOMENTS = {
     # Python imports this module while it starts, before any line of pic.
     "python starts": "sitecustomize.py",
     # The command line is the first to import this one.
-    "pic imports": "difflib.py",
+    "pic imports": "argparse.py",
 }
 
 

@@ -18,6 +18,7 @@ on:
       - "Pulumi.yaml"
       # pic itself, and its pipelines
       - "requirements.txt"
+      - ".python-version"
       - "vendor/pic-*/**"
       - ".github/actions/pic/**"
       - ".github/workflows/pic-*"
@@ -65,7 +66,7 @@ jobs:
           persist-credentials: false
           # Only Gitea and Forgejo name a merge base. They check out no merge, so pic needs the history.
           fetch-depth: ${{ github.event.pull_request.merge_base && '0' || '2' }}
-      - uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
+      - uses: aws-actions/configure-aws-credentials@789683517d297d8e6dae7a179e3ab5483a61a739 # v6.3.3
         if: ${{ vars.AWS_ROLE_ARN }}
         with:
           role-to-assume: ${{ vars.AWS_ROLE_ARN }}

@@ -1,7 +1,7 @@
 # Shows what a merge request would expose. See pic help review-a-pull-request.
 .pic-review-__NAME__:
   stage: __STAGE__ # One of the stages of your project.
-  image: python:3.12.12-bookworm
+  image: python:3.15.3-trixie
   inherit: {default: [tags]}
   needs: []
   timeout: 10m

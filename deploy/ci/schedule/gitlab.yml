@@ -4,7 +4,7 @@
 # __SECRETS__
 pic-up-__NAME__:
   stage: __STAGE__ # One of the stages of your project.
-  image: {name: "pulumi/pulumi-python-3.12:3.274.1", entrypoint: [""]}
+  image: python:3.15.3-trixie
   inherit: {default: [tags]} # The runner must reach the cluster and Pangolin.
   needs: [] # It neither waits for other jobs nor takes their artifacts.
   rules:
@@ -20,6 +20,8 @@ pic-up-__NAME__:
     - grep -i '^[^#]*pangolin.ingress.controller' requirements.txt | .venv/bin/python -m pip install -q --no-deps -r /dev/stdin
     - .venv/bin/python -m pip install -q --no-compile --require-hashes -r __FILES__/requirements.txt
     - .venv/bin/python -m pip install -q --no-deps --require-hashes -r __FILES__/deploy/backends.txt
+    - command -v pulumi || curl -fsSL https://get.pulumi.com | sh -s -- --no-edit-path --version 3.281.0
+    - export PATH="$PATH:$HOME/.pulumi/bin"
     - version=$(.venv/bin/python -I -c 'from importlib.metadata import version; print(version("pulumi-kubernetes"))')
     - pulumi plugin install resource kubernetes "$version" --exact
     - .venv/bin/python -m pic.cli.schedule __FLAGS__ --check-protection

@@ -23,11 +23,11 @@ from pic.planning.doubts import select_doubts
 from pic.planning.guard import refusals as guard
 from pic.report.layout import blocks
 from pic.report.plans import notice_blocks, text
-from pic.report.plans import review as reviews
 from pic.report.plans.text import View
 from pic.run import run_context
 from pic.run.run_context import RunContext
 from pic.settings.stack_file import PROJECT
+lazy from pic.report.plans import review as reviews
 
 _YES = frozenset({"y", "yes"})
 

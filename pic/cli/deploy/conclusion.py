@@ -18,7 +18,6 @@ from pic.core.errors import (
     TargetError,
 )
 from pic.core.text import format_count
-from pic.engine.declare import plan_messages
 from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outcome, describe_counts
 from pic.model.notices import Held, Level, Notice, Reason, format_approval_digests
 from pic.model.plan import Plan
@@ -30,13 +29,14 @@ from pic.planning.decision_log import FullDecisionLog
 from pic.planning.doubts import drop_doubts, is_doubt
 from pic.report.layout import groups
 from pic.report.layout.blocks import format_sentence
-from pic.report.plans import accounts
 from pic.report.plans import text as text_report
 from pic.report.plans.text import STILL_SERVED, View
 from pic.run import plan_log, plan_steps, published_status, watched_run, write_record
 from pic.run.plan_log import LogLine
 from pic.run.run_context import RunContext
 from pic.settings.targets import CAPABILITIES
+lazy from pic.engine.declare import plan_messages
+lazy from pic.report.plans import accounts
 
 
 @dataclass

@@ -34,7 +34,7 @@ from pic.run.plan_log import LogLine
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.run.survey import Readings, Survey, read_survey
-lazy from pic.engine.drive.engine import make_engine
+lazy from pic.engine.drive import engine as engines
 lazy from pic.run import protection_findings
 
 if TYPE_CHECKING:
@@ -195,7 +195,7 @@ def read_and_plan(
     settings = run_config.settings
     steal_after = settings.lock_timeout if getattr(options, "steal_locks", False) else None
     access = listing.resolve_access(settings, environment)
-    engine = make_engine(stack, environment, access.pinned, steal_after=steal_after)
+    engine = engines.make_engine(stack, environment, access.pinned, steal_after=steal_after)
     engine.prefetch_outputs()
     make_progress_reporter(options)("reading the cluster")
     transport = listing.connect_to_cluster(access)

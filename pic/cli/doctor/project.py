@@ -3,7 +3,6 @@
 import os
 from collections.abc import Iterator
 from dataclasses import dataclass
-from pathlib import Path
 
 from pic.cli import foreign
 from pic.cli.project_files import environment_folder, job_checks, requirements
@@ -116,6 +115,8 @@ def read_stack(context: DoctorContext) -> tuple[CheckedStack, list[Finding]]:
             yield make_warning("stack", notice.message, "")
         for problem in job_checks.list_schedule_problems(file):
             yield make_warning("schedule", problem.cause, _as_remedy(problem.cure))
+        for problem in job_checks.list_python_problems(file):
+            yield make_warning("python", problem.cause, _as_remedy(problem.cure))
 
     findings = run_check("stack", check_stack_file)
     return stack, findings
@@ -133,7 +134,7 @@ def examine_plain_pulumi(context: DoctorContext, project: Raw) -> Iterator[Findi
     if not (name := options.get("virtualenv")):
         return
     folder = context.root / str(name)
-    brings_pic = _provides_pic(context.root)
+    brings_pic = requirements.provides_pic(context.root)
     anew = _as_remedy(requirements.advise_renewal(context.root))
     if not os.path.lexists(folder):
         # The CLI makes a missing environment from the requirements.
@@ -144,15 +145,14 @@ def examine_plain_pulumi(context: DoctorContext, project: Raw) -> Iterator[Findi
     if problem := environment_folder.find_problem(
         context.root, str(name), context.environment, context.seconds
     ):
-        remedy = f"remove {name}, and run pulumi install"
-        remedy = remedy if brings_pic else anew
+        remedy = _as_remedy(environment_folder.advise_repair(context.root, str(name)))
         yield make_failure(
             PLAIN_PULUMI, f"pulumi up cannot run, because {name} {problem}", remedy, USAGE
         )
     elif not brings_pic:
         message = f"{REQUIREMENTS} does not list pic, so pulumi up fails in a clone"
         yield make_warning(PLAIN_PULUMI, message, anew)
-    elif not _is_checkout(context.root) and (
+    elif not requirements.is_clone(context.root) and (
         other := environment_folder.find_version_mismatch(folder)
     ):
         yield make_warning(PLAIN_PULUMI, other, anew)
@@ -160,11 +160,3 @@ def examine_plain_pulumi(context: DoctorContext, project: Raw) -> Iterator[Findi
 
 def _as_remedy(sentences: str) -> str:
     return sentences[:1].lower() + sentences[1:]
-
-
-def _is_checkout(root: Path) -> bool:
-    return (root / "pic" / "__init__.py").is_file()
-
-
-def _provides_pic(root: Path) -> bool:
-    return _is_checkout(root) or bool(requirements.find_pic_line(requirements.read_file(root)))

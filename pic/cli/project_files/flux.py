@@ -14,6 +14,7 @@ from pic.snapshot.files.layout import OF_FLUX
 from pic.snapshot.files.manifest_files import FileFilter
 from pic.snapshot.loose import get_api_group, get_str
 
+# Another version may render other manifests, and only this one has run on real repositories.
 FLATE_VERSION = "0.5.1"
 _ARCHIVE = (
     "https://github.com/home-operations/flate/releases/download"

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from pic.core import wording
+from pic.core.version import PYTHON
 
 GITHUB = "github"
 GITLAB = "gitlab"
@@ -72,8 +73,9 @@ def describe_workflow_obstacles(root: Path, forge: str) -> Iterator[str]:
     """Yield a line for each obstacle that could keep the written workflows from starting."""
     if forge in LIKE_GITEA:
         yield (
-            "The runner needs the label ubuntu-24.04, Node, git, and Python 3.11 or newer with"
-            f" venv. See {wording.format_command('help')} pipelines#gitea"
+            "The runner needs the label ubuntu-24.04, Node and git. Unless it has Ubuntu, it also"
+            f" needs Python {PYTHON} with venv."
+            f" See {wording.format_command('help')} pipelines#gitea"
         )
     if forge != GITHUB:
         return

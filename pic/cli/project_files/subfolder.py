@@ -35,6 +35,8 @@ def adapt_schedule(text: str, forge: str, folder: str) -> str:
         return text
     if forge != forges.GITLAB:
         defaults = f'    defaults: {{run: {{working-directory: "./{folder}"}}}}\n'
+        # The input of an action starts at the root, whatever the working directory is.
+        text = re.sub(r"(?<=python-version-file: )[\w.-]+", rf'"./{folder}/\g<0>"', text)
         return text.replace("    steps:\n", f"{defaults}    steps:\n")
     # The path of an artifact starts at the root, wherever the script has ended.
     text = re.sub(r"pic-summary\.md|pic-refused\.xml", rf'"{folder}/\g<0>"', text)

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.cli import common, exits, screen
-from pic.cli.review import file_flags, file_summary
+from pic.cli.review import file_summary
 from pic.core import logs, wording
 from pic.core.errors import FailedError, RefusedError, SettingsError, TargetError
 from pic.core.text import format_first_names, format_json, make_visible
@@ -17,14 +17,15 @@ from pic.planning.detail_levels import ReadMode
 from pic.report.plans import accounts
 from pic.report.plans import text as text_report
 from pic.report.plans.text import View
-from pic.run.sources import Sources
-from pic.snapshot.files.branch import Branch, check_stdin
+lazy from pic.cli.review import file_flags
 lazy from pic.report import page
 lazy from pic.report.plans import change_rows, markdown
 lazy from pic.report.plans import review as reviews
 lazy from pic.report.plans.review import Review
 lazy from pic.run import comparison
 lazy from pic.run.comparison import Comparison
+lazy from pic.run.sources import Sources
+lazy from pic.snapshot.files.branch import Branch, check_stdin
 
 # A job of GitHub Actions shows the Markdown in the file that this variable names.
 SUMMARY = "GITHUB_STEP_SUMMARY"

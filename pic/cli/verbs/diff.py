@@ -4,9 +4,10 @@ import argparse
 from collections.abc import Mapping
 
 from pic.cli import common
-from pic.cli.review import offline_diff, reporting
+from pic.cli.review import reporting
 from pic.core import wording
 from pic.core.errors import SettingsError
+lazy from pic.cli.review import offline_diff
 
 
 def add(verbs: common.Verbs) -> None:

@@ -342,7 +342,8 @@ def _set_up_stack(
     _warn_of_outdated_schedules(file, environment)
     if is_schedule:
         _write_schedule(file, options, environment, result)
-    _print_paragraph(f"Warning: {problem}" for problem in job_checks.list_schedule_problems(file))
+    problems = (*job_checks.list_schedule_problems(file), *job_checks.list_python_problems(file))
+    _print_paragraph(f"Warning: {problem}" for problem in problems)
     _warn_if_not_ready(stack, result)
     return result.exit_code
 

@@ -20,8 +20,8 @@ from pic.engine.prepare import repair
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from pic.model.resources import make_record_id
 from pic.run.run_context import RunContext
+lazy from pic.engine.drive import engine as engines
 lazy from pic.engine.drive import migration
-lazy from pic.engine.drive.engine import make_engine
 lazy from pic.engine.drive.preview import run_preview
 
 
@@ -62,7 +62,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     )
     progress = Progress(options, ended="previewed")
     progress.set_total(context.changes)
-    engine = make_engine(stack, environment, access.pinned)
+    engine = engines.make_engine(stack, environment, access.pinned)
     engine.on_progress = progress.print_update
     engine.hosts = context.size
     deploying.make_progress_reporter(options)("asking Pulumi for a preview")

@@ -8,7 +8,7 @@ from functools import partial
 from pic.cli import common
 from pic.cli.review import reporting
 from pic.cli.views.status_view import Shown, find_guard_refusal, print_status
-from pic.cli.watcher import finding, publishing
+from pic.cli.watcher import finding
 from pic.cluster import listing, wait
 from pic.cluster.status import StatusReport
 from pic.core import wording
@@ -19,11 +19,12 @@ from pic.model.access_control.policy import AccessLevel
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
-from pic.report.explain.explanation import join_visible_lines
 from pic.run import https_probe, published_status, readers
 from pic.run.readers import DetailReader, Reading
 from pic.run.run_context import RunContext, gather_context, replan_as_pic_up
 from pic.settings.kinds import RESOURCE
+lazy from pic.cli.watcher import publishing
+lazy from pic.report.explain.explanation import join_visible_lines
 
 
 def add(verbs: common.Verbs) -> None:

@@ -22,11 +22,11 @@ from pic.core.json_values import MalformedError
 from pic.core.pod_wording import USUAL_NAMESPACE, Pod
 from pic.core.text import format_duration, make_visible
 from pic.model.register import has_expired, parse_time
-from pic.report.explain.explanation import join_visible_lines
 from pic.run import projects, stack_config
 from pic.settings.parse import parse
 from pic.settings.stack_file import list_stacks, shorten_stack_name
 from pic.watch import presence
+lazy from pic.report.explain.explanation import join_visible_lines
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,9 +12,7 @@ from pic.core.errors import EngineError
 from pic.engine.declare import scope, taints
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive import idle_run, migration
-from pic.engine.drive.destruction import Destruction, plan_full_removal, run_until_failure
 from pic.engine.drive.engine import Engine
-from pic.engine.drive.passes import Passes, Tell, run_and_collect_result
 from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare import last_run, unread, unread_register
 from pic.engine.prepare.final_plan import FinalPlan
@@ -24,6 +22,8 @@ from pic.run import write_record
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT, shorten_stack_name
+lazy from pic.engine.drive.destruction import Destruction, plan_full_removal, run_until_failure
+lazy from pic.engine.drive.passes import Passes, Tell, run_and_collect_result
 
 __all__ = ["deploy", "destroy", "plan_full_removal"]
 

@@ -12,19 +12,8 @@ from datetime import UTC, datetime, timedelta
 from functools import cached_property
 from pathlib import Path
 
-from pic.backend import (
-    checkpoint,
-    location,
-    locks,
-    obstacles,
-    passphrase,
-    run_records,
-    state,
-    stores,
-    unreadable_locks,
-)
+from pic.backend import checkpoint, location, obstacles, passphrase, state, stores
 from pic.backend.command import Command, CommandResult, require_success
-from pic.backend.locks import Judge
 from pic.backend.obstacles import Obstacles
 from pic.backend.state import StackState
 from pic.cluster.pinned import Pinned
@@ -34,6 +23,8 @@ from pic.core.file_lock import try_lock
 from pic.core.json_values import MalformedError, Raw, as_map
 from pic.engine.drive import private_kubeconfig
 from pic.engine.outcome.events import Outcome
+lazy from pic.backend import locks, run_records, unreadable_locks
+lazy from pic.backend.locks import Judge
 
 NO_STACK = 6  # the exit code of the CLI if the backend has no such stack
 # An engine that stops on request reports that in an event, and has no error of its own.

@@ -17,12 +17,12 @@ from pic.model.notices import Problem, Reason
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim, ClaimedHost, MergedHost
-from pic.planning.hosts.role_slips import RoleSlips
 from pic.planning.hosts.rules import HostRules, MemberHistory, ResolvedMembers
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.sources.access_values import ADMIN
 from pic.planning.sources.keys import PASSING, PREFIX
+lazy from pic.planning.hosts.role_slips import RoleSlips
 lazy from pic.planning.ownership import edits
+lazy from pic.planning.sources.access_values import ADMIN
 
 
 def resolve_members(

@@ -49,7 +49,6 @@ from pic.planning.hosts import (
     written_access,
 )
 from pic.planning.hosts.claims import Claim, ClaimedHost, Claims
-from pic.planning.hosts.role_slips import RoleSlips
 from pic.planning.hosts.rules import HostRules
 from pic.planning.hosts.written_access import WrittenAccess, list_named_methods
 from pic.planning.ownership.live_entries import make_entry_from_live
@@ -59,6 +58,7 @@ from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PASSING, PREFIX
 lazy from pic.model.access_control.widening import restrict_policy
 lazy from pic.planning.hosts import logins, valid_items
+lazy from pic.planning.hosts.role_slips import RoleSlips
 
 # The parts of a policy that belong to each login method.
 _METHOD_PARTS = {

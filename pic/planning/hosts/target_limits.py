@@ -13,11 +13,11 @@ from pic.model.pass_through import Option
 from pic.model.plan import Plan
 from pic.model.resources import Resource
 from pic.planning.desired import Desired
-from pic.planning.hosts import rule_doubts
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources.keys import NAMES, PASSING, PREFIX
+lazy from pic.planning.hosts import rule_doubts
 
 # The options that apply to single paths, each with its annotations.
 _PATH_OPTIONS = {

@@ -9,7 +9,7 @@ _COMMAND = (
     r"|(?:PIC_\w+=[^ ]+ )?\b(?:pic|picctl|pulumi)"
     r" (?:up|destroy|init|diff|plan|status|doctor|drift)\b"
     r"|\b(?:pic|picctl) (?:help|explain|acknowledge) [^ ]+"
-    r"|\b(?:kubectl|helm|git|pipx?|curl|chmod|export|unset"
+    r"|(?:PULUMI_\w+=[^ ]+ )?\b(?:kubectl|helm|git|pipx?|curl|chmod|export|unset"
     r"|pulumi (?:cancel|config|install|login|plugin|refresh|stack|state))"
     r" (?:'[^']*'|[^ ]*[^ .,;] )*[^ ]*"
 )

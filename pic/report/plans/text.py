@@ -16,9 +16,9 @@ from pic.planning.changes import Changes
 from pic.planning.classification import find_newly_public_hosts
 from pic.report.layout import blocks, groups
 from pic.report.layout.blocks import Block
-from pic.report.plans import accounts, ingress_words, notice_blocks, possible_holds, summary, tables
+from pic.report.plans import notice_blocks, possible_holds
 lazy from pic.report.advice import pages
-lazy from pic.report.plans import change_blocks
+lazy from pic.report.plans import accounts, change_blocks, ingress_words, summary, tables
 lazy from pic.report.plans.review import Review
 
 # How many fields of an update fit into one line of the history.

@@ -14,16 +14,8 @@ from pic.model.register import HostEntry
 from pic.model.resources import LiveResource, Resource
 from pic.planning.guard.rules.protectors import Protectors
 from pic.planning.guard.subjects import HostSubject
-from pic.planning.hosts import (
-    access_merge,
-    logins,
-    member_lists,
-    rule_doubts,
-    target_limits,
-    written_access,
-)
+from pic.planning.hosts import access_merge, logins, member_lists, target_limits, written_access
 from pic.planning.hosts.claims import Claim, ClaimedHost
-from pic.planning.hosts.role_slips import RoleSlips
 from pic.planning.ownership.inventory import Inventory, make_live_form
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
@@ -34,6 +26,8 @@ from pic.run.run_context import RunContext
 from pic.run.status_checks import further_ways, wrong_keys
 from pic.run.status_checks.in_force import ExpectedAccess
 from pic.targets import registry as targets
+lazy from pic.planning.hosts import rule_doubts
+lazy from pic.planning.hosts.role_slips import RoleSlips
 
 
 class WrittenAccessReader:

@@ -4,7 +4,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from pic.backend.state import StateResource
 from pic.cluster import status
 from pic.cluster.status import StatusRow
 from pic.core import wording
@@ -28,6 +27,7 @@ from pic.snapshot.operator_object import OperatorObject
 from pic.snapshot.pangolin import parse_live_resource
 from pic.targets.base.interface import Declarations, StatusRequest, Target
 from pic.targets.operator import declaration, rules
+lazy from pic.backend.state import StateResource
 lazy from pic.cluster import listing
 lazy from pic.targets.operator import doctor, hooks
 

@@ -12,8 +12,8 @@ from pic.report import hosts_output
 from tests.support.deployed import A, wanted
 
 
-def test_importing_pic_loads_nothing_else_but_typing():
-    code = "import sys, typing; old = set(sys.modules); import pic; print(*set(sys.modules) - old)"
+def test_importing_pic_loads_nothing_else():
+    code = "import sys; old = set(sys.modules); import pic; print(*set(sys.modules) - old)"
 
     assert subprocess.check_output([sys.executable, "-c", code], text=True).split() == ["pic"]
 

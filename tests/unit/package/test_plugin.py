@@ -17,7 +17,7 @@ def test_an_old_python_gets_one_sentence(monkeypatch):
         patch.setattr(sys, "version_info", (3, 9, 2))
         runpy.run_path(str(ROOT / "package" / "__main__.py"))
 
-    assert says(caught.value.code, "3.11", "3.9.2")
+    assert says(caught.value.code, "3.15", "3.9.2", "PULUMI_PYTHON_CMD")
 
 
 def test_the_address_of_the_engine_is_found_among_its_flags(monkeypatch):

@@ -16,9 +16,10 @@ from pic.model.formats import SWITCH_IMPLIED, SWITCH_OFF, SWITCH_ON
 from pic.model.ingress import Ingress
 from pic.model.notices import make_digest
 from pic.model.register import AccessAnnotations, hash_source
-from pic.planning.sources import access_values, annotations
+from pic.planning.sources import annotations
 from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.keys import PASSING, PREFIX, REQUIRE_LOGIN, VISIBILITY
+lazy from pic.planning.sources import access_values
 
 SSO = "sso"
 BLOCK = "block-access"

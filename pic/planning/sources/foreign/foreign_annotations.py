@@ -91,7 +91,7 @@ _DEFAULT_VALUES: Mapping[Topic, frozenset[str]] = {
     Topic.INTERNAL: frozenset({"internet-facing", "internet", "external", "public"}),
 }
 _ALL_ADDRESSES = "0.0.0.0/0"
-_Match = tuple[Controller, AnnotationRow]
+type _Match = tuple[Controller, AnnotationRow]
 _PROTECTING_TERMS = re.compile(
     r"\b(authn?|authz|authenticat\w*|authoriz\w*|oauth2?|oidc|saml|ldap|jwt|m?tls-client|mtls|"
     r"client-ca|white-?list|allow-?list|deny-?list|black-?list|block-?list|acl|waf|modsecurity|"

@@ -21,7 +21,7 @@ WITH_PIC = f"{DISTRIBUTION} @ git+https://example.com/pic@0a0a0a0\n"
     [
         (WITH_PIC, None, []),
         (WITH_PIC, "echo", []),
-        (WITH_PIC, "echo pip", [("fail", ".venv", "pip")]),
+        (WITH_PIC, "echo lacks pip", [("fail", ".venv", "pip")]),
         (WITH_PIC, "exit 1", [("fail", ".venv", "Python")]),
         (f"# {WITH_PIC}", None, [("fail", ".venv", "requirements.txt")]),
         ("pulumi\n", "echo", [("warn", "requirements.txt")]),

@@ -6,10 +6,13 @@ from datetime import UTC, datetime
 import pytest
 import yaml
 
+from dev.harness.workspace import ROOT
+from dev.setup import programs
 from pic.cli.doctor import project, toolchain
 from pic.cli.project_files import environment_folder, requirements, scaffold
 from pic.core.origin import DISTRIBUTION
 from pic.targets.base.doctor_context import DoctorContext
+from tests.support.installed import required
 from tests.support.pulumi_machine import script
 from tests.support.wording import says
 
@@ -31,7 +34,7 @@ def write_project(root, **options):
     (root / "Pulumi.yaml").write_text(yaml.safe_dump(content))
     (root / "__main__.py").touch()
     (root / "requirements.txt").write_text(OUTDATED)
-    script(root / ".venv/bin/python", "echo pip")
+    script(root / ".venv/bin/python", "echo lacks pip")
     return content
 
 
@@ -65,7 +68,7 @@ def test_init_and_doctor_demand_pip_only_where_pulumi_runs_it(tmp_path, options,
 
 def test_a_new_project_needs_pip_even_below_a_project_of_uv(tmp_path):
     (tmp_path / "uv.lock").touch()
-    script(tmp_path / "hosts/.venv/bin/python", "echo pip")
+    script(tmp_path / "hosts/.venv/bin/python", "echo lacks pip")
 
     assert "lacks pip" in environment_folder.describe_damage(tmp_path / "hosts", {})
 
@@ -115,5 +118,29 @@ def test_no_cure_deletes_the_environment_that_its_command_runs_in(tmp_path, monk
     repair = environment_folder.describe_damage(tmp_path, {})
     renewal = requirements.advise_renewal(tmp_path)
 
-    assert says([repair, renewal], "Remove .venv, and run pulumi install", "pic init")
+    assert says([repair, renewal], "Remove .venv, and run PULUMI_PYTHON_CMD", "pic init")
     assert ("pic init" in repair, ".venv" in renewal) == (False, False)
+
+
+def test_the_links_of_an_uninstalled_pic_get_a_cure_that_mends_them(tmp_path):
+    content = write_project(tmp_path)
+
+    (earlier,) = project.examine_plain_pulumi(make_context(tmp_path), content)
+    (tmp_path / "requirements.txt").unlink()
+    list(scaffold.write(tmp_path))
+    (renewed,) = project.examine_plain_pulumi(make_context(tmp_path), content)
+
+    assert says([earlier.remedy, renewed.remedy], "delete requirements.txt and .venv", "pic init")
+    assert "requirements.txt" not in renewed.remedy
+
+
+def test_a_clone_whose_environment_has_an_older_python_is_named(tmp_path):
+    content = write_project(tmp_path)
+    for name in ("pulumi", "pulumi_kubernetes"):
+        (tmp_path / f"{name}.py").touch()
+    (tmp_path / "pic").symlink_to(ROOT / "pic")
+    script(tmp_path / ".venv/bin/python", f'exec {required(programs.old_python)} -B "$@"')
+
+    (finding,) = project.examine_plain_pulumi(make_context(tmp_path), content)
+
+    assert says([finding.message, finding.remedy], "Python 3.11", "PULUMI_PYTHON_CMD=python3.15")

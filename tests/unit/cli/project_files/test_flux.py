@@ -18,7 +18,7 @@ def download(forge):
     workflow = yaml.safe_load(flux.with_flate(template, forge, "home"))
     if forge == "gitlab":
         return "\n".join(workflow["pic-diff-__NAME__"]["script"][:-2])
-    return workflow["jobs"]["review"]["steps"][2]["run"]
+    return workflow["jobs"]["review"]["steps"][3]["run"]
 
 
 @pytest.mark.parametrize("forge", ["github", "gitlab"])

@@ -9,7 +9,7 @@ import pytest
 
 from pic.cli.doctor import project
 from pic.cli.main import main
-from pic.cli.project_files import forges, job_checks, pipeline_files, scaffold, wheel
+from pic.cli.project_files import forges, job_checks, pipeline_files, requirements, scaffold, wheel
 from pic.core import origin
 from pic.core.origin import DISTRIBUTION, Origin
 from pic.settings.stack_file import StackFile
@@ -27,7 +27,7 @@ VARYING = {r"vendor/pic-[^/]+": "vendor/pic-<version>"}
 
 @pytest.fixture(autouse=True)
 def top(tmp_path, monkeypatch):
-    for module in (origin, scaffold):
+    for module in (origin, requirements, scaffold):
         monkeypatch.setattr(module, "find_origin", lambda: Origin("wheel"))
     monkeypatch.setattr(wheel, "find_file_name", lambda: "pangolin_ingress_controller.whl")
     monkeypatch.setattr(wheel, "pack", lambda: b"wheel")

@@ -119,7 +119,9 @@ def test_the_tutorial_and_the_package_take_the_plugin_of_the_lock() -> None:
     (pin,) = re.findall(r"^pulumi-kubernetes==\S+", LOCK, re.MULTILINE)
     assert pin in (shipped.ROOT / "dev" / "constraints.txt").read_text().split()
     for name in installers:
-        assert re.search(r"--constraint \S*dev/constraints.txt", (shipped.ROOT / name).read_text())
+        assert re.search(
+            r"--constraints? \S*dev/constraints.txt", (shipped.ROOT / name).read_text()
+        )
 
 
 def test_the_library_allows_newer_versions_of_both_sdks() -> None:

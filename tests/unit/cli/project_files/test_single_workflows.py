@@ -10,7 +10,7 @@ import yaml
 
 from pic.cli import renderers
 from pic.cli.main import main
-from pic.cli.project_files import pipeline_files, scaffold, single_workflows, wheel
+from pic.cli.project_files import pipeline_files, requirements, scaffold, single_workflows, wheel
 from pic.core import origin, wording
 from pic.core.origin import Origin
 from pic.settings.parse import parse
@@ -59,7 +59,8 @@ def test_the_review_is_one_file_whose_token_reaches_only_the_comment(capsys):
     assert (review(), list(files())) == (0, [str(REVIEW)])
 
     workflow = yaml.safe_load(REVIEW.read_text())
-    checkout, install, diff, comment, outdated = workflow["jobs"]["review"]["steps"]
+    python, checkout, install, diff, comment, outdated = workflow["jobs"]["review"]["steps"]
+    assert list(python["with"]) == ["python-version"]  # and no file of the pull request
     assert workflow[True] == "pull_request"
     assert checkout["with"] == {"fetch-depth": 0, "persist-credentials": False}
     assert f"git+https://git.example/pic@{COMMIT}" in install["run"]
@@ -241,7 +242,8 @@ def test_init_writes_the_schedule_with_the_namespace_of_the_register(api, capsys
 def test_a_new_project_gives_its_schedule_a_pic_and_one_advice(url, api, monkeypatch, capsys):
     allowed = Answer({"status": {"allowed": True}})
     api.set_answers("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", allowed)
-    monkeypatch.setattr(scaffold, "find_origin", lambda: Origin("git", url, COMMIT))
+    for module in (requirements, scaffold):
+        monkeypatch.setattr(module, "find_origin", lambda: Origin("git", url, COMMIT))
     monkeypatch.setattr(wheel, "find_file_name", lambda: "pangolin_ingress_controller.whl")
     monkeypatch.setattr(wheel, "pack", lambda: b"wheel")
     Path("Pulumi.yaml").unlink(missing_ok=True)
