@@ -129,6 +129,6 @@ class Act:
                 steps = [{"run": _ACTIONS[name], "shell": "bash"}]
                 inputs = {it: {"description": it} for it in _INPUTS}
                 action = {"inputs": inputs, "runs": {"using": "composite", "steps": steps}}
-                (folder / name).mkdir(parents=True)
-                (folder / name / "action.yml").write_text(yaml.safe_dump(action))
-                yield f"{name}@{commit}={folder / name}"
+                (place := folder / name / commit).mkdir(parents=True)
+                (place / "action.yml").write_text(yaml.safe_dump(action))
+                yield f"{name}@{commit}={place}"
