@@ -379,10 +379,11 @@ def stop_clocks():
 
 
 def fix_version():
-    """Leave the hash of the source out of pic's version, which is a part of the state's digest."""
+    """Give both commits one version, because it is a part of the state's digest."""
     from pic.core import version
 
-    version.installed_version = lambda *_: f"{version.RELEASE}+00000000"
+    version.RELEASE = "0.0.0"
+    version.installed_version = lambda *_: "0.0.0+00000000"
 
 
 def record(job):
