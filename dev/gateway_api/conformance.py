@@ -2,7 +2,8 @@
 
 Most of these tests name no host, and Pangolin needs one. So a route without a hostname gets the
 host of the request, where its listener has none either. A model of Pangolin's proxy answers, and no
-traffic is sent. Requests that expect 421 are left out, because they are about TLS.
+traffic is sent. Requests that expect 421 are left out, because they are about TLS. So are the
+tests that build routes in Go, because only manifests are read.
 """
 
 from collections import Counter
@@ -44,8 +45,11 @@ def rows(folder: Path) -> Iterator[tuple[str, ...]]:
     """Yield each test with what becomes of its requests, for each target."""
     base = _objects(folder / "base" / "manifests.yaml")
     for path in sorted(folder.glob("tests/httproute-*.yaml")):
+        source = _read_source(path)
+        if "MustApplyObjects" in source:
+            continue
         objects = [*base, *_objects(path)]
-        requests = _requests(path)
+        requests = _requests(path, source)
         cells = (_cell(objects, requests, target) for target in reference.TARGETS)
         yield path.stem.removeprefix("httproute-"), *cells
 
@@ -54,13 +58,17 @@ def _objects(path: Path) -> list[Object]:
     return list(filter(None, yaml.load_all(path.read_text(), yaml.CSafeLoader)))
 
 
-def _requests(manifest: Path) -> list[Expectation]:
+def _read_source(manifest: Path) -> str:
     twins = (path.read_text() for path in sorted(manifest.parent.glob("httproute-*.go")))
-    source = next(text for text in twins if f"tests/{manifest.name}" in text)
+    return next(text for text in twins if f"tests/{manifest.name}" in text)
+
+
+def _requests(manifest: Path, source: str) -> list[Expectation]:
     # Some tests only look at the status. Then one request shows whether the route is attached.
     status = 200 if "MustBeAccepted" in source or "MustHaveLatest" in source else 404
+    prefix = re2.search(r"type: PathPrefix\s+value: (\S+)", manifest.read_text())
     return list(expectations.read(source)) or [
-        Expectation(expectations.gateway(source), status=status)
+        Expectation(expectations.gateway(source), path=prefix[1] if prefix else "/", status=status)
     ]
 
 

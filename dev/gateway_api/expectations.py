@@ -68,6 +68,8 @@ def _expectations(block: str, before: str, default: str) -> Iterator[Expectation
         return
     version = _first(r"[Bb]ackend: +\w+\.InfraBackendServiceNameV(\d)", block)
     backend = f"infra-backend-v{version}" if version else _first(r'Backend: +"(.*?)"', block)
+    # One test names the healthy pods of its Service.
+    backend = backend.removesuffix("-healthy")
     for path in _paths(sent, before):
         yield Expectation(
             gateway(before),

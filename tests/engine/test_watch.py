@@ -137,7 +137,7 @@ def test_a_running_watcher_imports_nothing_from_its_installation(stage: Stage) -
         spec["rules"][0]["http"]["paths"][0] |= pattern
         stage.cluster.apply("Ingress", stage.name, "api", spec, {f"{prefix}/path-regex": "true"})
         stage.ingress("web", "www", annotations={"nginx.ingress.kubernetes.io/auth-url": "x"})
-        watcher.wait_for("--acknowledge")
+        watcher.wait_for("1 change held")
         assert watcher.get("/metrics")[0] == 200
         assert watcher.terminate() == 0
 

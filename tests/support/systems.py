@@ -27,7 +27,9 @@ Platform = Literal["darwin", "win32"]
 MODULES = ("errno", "fcntl", "grp", "os", "pwd", "resource", "select", "signal", "socket", "time")
 # What a system has under another name than Linux: the module, that name, and the one of Linux.
 RENAMED = (("socket", "TCP_KEEPALIVE", "TCP_KEEPIDLE"),)
+# Pulumi lists packages with pip, which would call the libraries of the other system.
 PYTHON = """#!/bin/sh
+if [ "$1 $2" = "-m pip" ]; then exec {python} -E "$@"; fi
 if [ "$1 $2" = "-I -S" ]; then shift 2; exec {python} -I -S {folder}/sitecustomize.py "$@"; fi
 PYTHONPATH={folder}${{PYTHONPATH:+:$PYTHONPATH}} exec {python} "$@"
 """

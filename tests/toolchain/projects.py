@@ -11,6 +11,11 @@ from pathlib import Path
 
 MARK = "PIC_TEST_PROJECT"
 
+# The runner needs this class of a later SDK. `pic/__init__.py` adds it, but these lack pic.
+_FOR_THE_RUNNER = (
+    "import pulumi; pulumi.runtime.settings._ErrorAlreadyReported = type('E', (Exception,), {})\n"
+)
+
 
 @dataclass(frozen=True)
 class Project:
@@ -23,7 +28,8 @@ class Project:
         for name, text in files.items():
             path = self.root / name
             path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text(textwrap.dedent(text))
+            prelude = _FOR_THE_RUNNER if path.name == "__main__.py" else ""
+            path.write_text(prelude + textwrap.dedent(text))
 
     def start(self, *words: str) -> subprocess.Popen[str]:
         # Popen would search the PATH of this process, not that of the environment it passes on.
