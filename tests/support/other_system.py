@@ -38,6 +38,8 @@ def pretend() -> None:
     with suppress(ImportError):
         importlib.import_module("psutil")
     sysconfig.get_config_vars()
+    # asyncio chooses its kind of loop at the first use.
+    importlib.import_module("asyncio").new_event_loop().close()
     # Windows makes a pair without AF_UNIX, which Linux cannot.
     vars(socket).update(socketpair=partial(socket.socketpair, socket.AF_UNIX))
     for name, new, same_as in facts["has"]:
@@ -48,6 +50,8 @@ def pretend() -> None:
     # These have chosen epoll and O_TMPFILE.
     importlib.reload(selectors)
     importlib.reload(tempfile)
+    # On Linux, this uses a function that was removed above.
+    vars(os).update(process_cpu_count=os.cpu_count)
     # With glibc 2.34 or newer, subprocess has chosen a flag that was removed above.
     vars(subprocess).update(_HAVE_POSIX_SPAWN_CLOSEFROM=False)
     for name in facts["missing"]:
