@@ -12,7 +12,7 @@ if test -e "$folder/.ready" && "$folder/bin/python" -m pip --version &> /dev/nul
 fi
 
 needed="pic needs Python $oldest or newer"
-step="so run uv python install $oldest, or name another Python with make PYTHON=…"
+step="so run uv python install $oldest as docs/install.md says, or name another Python with make PYTHON=…"
 # A shim of pyenv is on PATH even if it has no Python to start.
 version=$("$@" -c 'import sys; print("%d.%d" % sys.version_info[:2])' 2> /dev/null) || fail "$needed, but $* does not run, $step"
 is_new_enough "$@" || fail "$needed, but $* is $version, $step"
