@@ -4,9 +4,12 @@ import argparse
 from collections.abc import Sequence
 
 from pic.core import lazy_imports
+from pic.engine.declare import sdk_internals
 from pic.package.provider import PackageServicer
 from pic.targets import registry
 from pic.targets.base import serving
+
+_FAST_REGISTRATION = "pic.engine.declare.registration.fast_registration"
 
 
 def main(argv: Sequence[str]) -> None:
@@ -17,7 +20,9 @@ def main(argv: Sequence[str]) -> None:
     engine = parser.parse_known_args(argv)[0].engine
     for name in registry.ENTRIES:
         registry.load_target(name)
-    lazy_imports.resolve_names()
+    # With an SDK that has changed, this module cannot be imported, and no run uses it.
+    unused = [_FAST_REGISTRATION] if sdk_internals.find_changed_internals() else []
+    lazy_imports.resolve_names(unused)
     serving.run_servicer(
         PackageServicer(serving.read_provider_version(), engine), _ignore_cancellation
     )

@@ -85,6 +85,18 @@ plugin.main({argument})"""
     assert list_pending_names(code) <= set(serving.UNUSED)
 
 
+@pytest.mark.slow
+def test_the_package_starts_with_an_sdk_that_lacks_the_internals_of_the_fast_way():
+    code = """
+from pic.package import plugin
+from pulumi.runtime import settings
+del settings.handle_grpc_error
+plugin.serving.run_servicer = lambda *_: None
+plugin.main(["127.0.0.1:1"])"""
+
+    assert list_pending_names(code) == {"pic.engine.declare.registration.fast_registration"}
+
+
 def list_used_names(node, functions, seen):
     """Yield the names that some code uses, also through other functions of its module."""
     for part in ast.walk(node):
