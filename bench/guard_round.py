@@ -19,9 +19,13 @@ from pic.snapshot import snapshot_file
 STACK = "bench"
 
 if Path(fingerprint.__file__).with_name("plan_steps.py").exists():
+    from pic.core import lazy_imports
     from pic.run.fingerprint import compute_digest
     from pic.run.plan_steps import build_plan, compute_changes, with_ownership
     from pic.snapshot.assemble import build_snapshot
+
+    # The yardstick has imported the guard before its clock starts.
+    lazy_imports.resolve_names()
 else:
     earlier = import_module("pic.run.planning")  # the names in the yardstick's commit
     compute_changes, build_plan, with_ownership = (
