@@ -1,4 +1,4 @@
-"""Loads all code that a watcher can reach, so that it outlives an upgrade of its installation."""
+"""Loads all code that a watcher can reach, so that an upgrade cannot mix two releases in it."""
 
 import os
 import sys
