@@ -17,6 +17,8 @@ from dev.pangolin_api.store import PORTS, Store
 from dev.pangolin_api.visitors import Access, Gate, Reach, Visitor
 
 KEY_LENGTH = 50
+# Nothing listens on this port of a site, so the proxy answers with 502.
+_DEAD_END = "//127.0.0.1:1"
 _PORT_NAMES = ("tcp:", "udp:")
 _MATCHERS = {"exact": "Path", "prefix": "PathPrefix", "regex": "PathRegexp"}
 _PRIORITIES = {"exact": 115, "prefix": 113, "regex": 112}
@@ -64,7 +66,15 @@ class Route:
             names = {visitor.user, *visitor.roles, f"client-{visitor.client}"}
             is_member = visitor.client and self.gate.members & names
             return "open" if is_member and self.backends else "nothing"
-        return self.gate.reach(path, visitor) if self.backends else "nothing"
+        return self.reach_behind(self.gate, path, visitor)
+
+    def reach_behind(self, gate: Gate, path: str, visitor: Visitor) -> Reach:
+        """Say how far a visitor gets if a gate stands before its backends."""
+        if not self.backends:
+            return "nothing"
+        passed = gate.reach(path, visitor)
+        is_dead = all(backend.endswith(_DEAD_END) for backend in self.backends)
+        return "nothing" if passed == "open" and is_dead else passed
 
 
 def reach(routes: Sequence[Route], host: str, path: str, visitor: Visitor | None) -> Reach:
@@ -75,10 +85,10 @@ def reach(routes: Sequence[Route], host: str, path: str, visitor: Visitor | None
         return "open"
     matching = [route for route in matching if not route.is_private]
     first = max(matching, key=lambda route: (route.priority, len(route.rule)), default=None)
-    if first is None or not first.backends:
+    if first is None:
         return "nothing"
     gates = (route.gate for route in routes if route.host == host.lower() and not route.is_private)
-    return next(gates, Gate("blocked")).reach(path, visitor)
+    return first.reach_behind(next(gates, Gate("blocked")), path, visitor)
 
 
 def _alternatives(rule: str) -> Iterator[list[tuple[str, str]]]:
