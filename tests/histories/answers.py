@@ -3,7 +3,8 @@
 1. A written path is answered by its own Service, by the backend that it had, or by none. Its
    requests never fall to another path's backend.
 2. A path that no source writes any more is gone, also while the host is kept or held.
-3. A host that is neither kept nor held has no closed path.
+3. A path is answered, unless it is new on a host that is kept or held. Even then it is, if its
+   requests have reached its Service so far.
 
 A host that leads to a proxy has no paths in Pangolin, and `proxies` checks that one.
 """
@@ -20,10 +21,12 @@ class Answers:
     def __init__(self, server, tenants, referee):
         self._server, self._tenants, self._referee = server, tenants, referee
         self._had = {host: set() for host in WORDS}
+        self._before = {}
 
     def deploying(self, _offers):
         for host in WORDS:
             self._had[host] |= self._list_own_answers(host)
+            self._before[host] = reach.live(self._server.routes, host)
 
     def deployed(self, result, *, is_done):
         """Check each host after a deployment."""
@@ -77,5 +80,7 @@ class Answers:
         has_filter = any(ask.exposes_filtered for ask in case.asks) or any(
             map(self._tenants.filter_of, self._tenants.asking(case.host))
         )
-        if closed and not (waits or has_filter):
-            yield "a sound path is closed", f"{sorted(closed)}"
+        owed = asked & self._before[case.host] if waits else asked
+        unanswered = {path for path, _ in owed} - {path for path, _ in answers - closed}
+        if unanswered and not has_filter:
+            yield "a sound path is closed", f"{sorted(unanswered)}"

@@ -8,7 +8,15 @@ from typing import NamedTuple
 
 from tests.histories import dropped_paths, reach, serving
 from tests.histories.doors import STRANGERS, admitted
-from tests.histories.steps import COMMON_HOST, HOSTS, RECORDS, STACKS, full_name, short_name
+from tests.histories.steps import (
+    COMMON_HOST,
+    HOSTS,
+    OTHER_WORDS,
+    RECORDS,
+    STACKS,
+    full_name,
+    short_name,
+)
 
 _DIGEST = re.compile(r"acknowledge (?:--watcher \S+ )?([0-9a-f]{12,16}(?:,[0-9a-f]{12,16})*)\b")
 # The verdict that the digest in a notice stands for.
@@ -78,6 +86,8 @@ class Approvals:
                 offers.append(
                     Offer(digest, choices, host, verdict, "", [*self._tenants.shares], set())
                 )
+            elif host in OTHER_WORDS:
+                offers.append(Offer(digest, choices, host, verdict, "", [], set()))
             if digest in self._spent and is_informed:
                 found = f"a used digest is valid again ({verdict})", digest
                 self._referee.report(7, host, [found])

@@ -224,6 +224,10 @@ class Tenants:
         trusted: As in `Trust`.
         existing: The namespace and the name of each Service.
         machines: The address of the Service of the Ingresses, by namespace, if it is external.
+        served: The last `Serve` of each source, the oldest source first.
+        workloads: Those of the `SERVICES` that exist.
+        front: The last `Front`.
+        hostless: The last `Hostless`, unless it has deleted the route.
     """
 
     ingresses: dict = field(default_factory=dict)
@@ -253,6 +257,10 @@ class Tenants:
     trusted: tuple = ()
     existing: set = field(default_factory=set)
     machines: dict = field(default_factory=dict)
+    served: dict = field(default_factory=dict)
+    workloads: set = field(default_factory=set)
+    front: object = None
+    hostless: object = None
 
     @property
     def all_ingresses(self):

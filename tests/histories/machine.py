@@ -9,6 +9,7 @@ from tests.histories import choosing, replaying, troubles
 from tests.histories.choosing_accounts import with_accounts
 from tests.histories.choosing_edits import EditChooser, with_explicit
 from tests.histories.choosing_intrusions import choose_ending
+from tests.histories.choosing_paths import choose_history
 from tests.histories.choosing_protection import ProtectionChooser
 from tests.histories.choosing_reach import ReachChooser
 from tests.histories.choosing_reinstalls import with_reinstall
@@ -21,6 +22,7 @@ STEPS = 30
 STEPS_OF_WIDENINGS = 50
 # A host has to be deployed, and then kept or held, before an edit counts.
 STEPS_OF_REVOCATIONS = 40
+RUNS_OF_PATHS = 12
 # Each has a module `choosing_TOPIC`.
 TOPICS = (
     "reach",
@@ -31,6 +33,7 @@ TOPICS = (
     "intrusions",
     "accounts",
     "reinstalls",
+    "paths",
 )
 CRASH = "the referee crashes"
 
@@ -79,8 +82,11 @@ def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
     rest, if their number is odd, on what strangers reach. The topic `edits` brings that setting to
     a third of the histories that lack it, and `intrusions` gives half of all histories an ending.
     `accounts` adds steps about names and rollbacks to three in eleven, and changes no other step.
-    `reinstalls` adds new ids for the roles to two others in eleven.
+    `reinstalls` adds new ids for the roles to two others in eleven. `paths` replaces two in
+    thirteen with `history_of_paths`.
     """
+    if "paths" in topics and number % 13 in (11, 12):
+        return history_of_paths(seed, number)
     random = Random(f"{seed} {number}")  # noqa: S311 - it chooses steps
     chooser, length = _select_chooser(number, topics)
     chosen = choosing.history(random, length, gateways=gateways, chooser=chooser)
@@ -96,6 +102,12 @@ def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
     if "reinstalls" in topics and number % 11 in (3, 7):
         chosen = with_reinstall(Random(f"{seed} {number} reinstalls"), chosen)  # noqa: S311
     return [*chosen, Settle()]
+
+
+def history_of_paths(seed, number):
+    """Return a history about mistakes beside sound paths, and about what pic imposes."""
+    random = Random(f"{seed} {number} paths")  # noqa: S311 - it chooses steps
+    return [*choose_history(random, RUNS_OF_PATHS), Settle()]
 
 
 def _select_chooser(number, topics):

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from tests.histories import filters, objects, steps
+from tests.histories import filters, objects, path_manifests, steps
 from tests.histories.pangolin import SITES
 from tests.histories.steps import COMMON_HOST, NAMESPACES, PLATFORM
 
@@ -22,7 +22,7 @@ class Manifests:
     def __init__(self, site, tenants):
         self._site, self._tenants, self.settings = site, tenants, {}
         self._applied, self._has_address = {}, False
-        self._vouched = []
+        self._vouched, self._has_workloads = [], False
         for name in NAMESPACES:
             self.namespace(steps.Namespace(name, {}))
             self.backend(steps.Backend(name, exists=True))
@@ -201,6 +201,41 @@ class Manifests:
             self._tenants.shares[step.namespace] = step.annotations
             body = objects.route(COMMON_HOST, step.annotations, 80, "common")
         self._put("HTTPRoute", step.namespace, COMMON_HOST, body)
+
+    def serve(self, step):
+        self._install_workloads()
+        body = path_manifests.make_source(step) if step.paths else None
+        self._tenants.served[step.source] = step
+        if body is None:
+            del self._tenants.served[step.source]
+        self._put("HTTPRoute" if step.is_route else "Ingress", "red", step.source, body)
+
+    def workload(self, step):
+        self._install_workloads()
+        self._tenants.workloads.discard(step.name)
+        if step.exists:
+            self._tenants.workloads.add(step.name)
+        self._put("Service", "red", step.name, objects.backend() if step.exists else None)
+
+    def _install_workloads(self):
+        self._install_gateways()
+        if not self._has_workloads:
+            self._has_workloads = True
+            for name in steps.SERVICES:
+                self.workload(steps.Workload(name, exists=True))
+
+    def front(self, step):
+        self._install_gateways()
+        self._install_traefik()
+        self._tenants.front = step
+        self._put("HTTPRoute", "red", "front", path_manifests.make_proxied_route(step))
+
+    def hostless(self, step):
+        self._install_gateways()
+        self._install_traefik()
+        self._tenants.hostless = step if step.path else None
+        body = path_manifests.make_proxied_route(step, step.path) if step.path else None
+        self._put("HTTPRoute", "blue", "hostless", body)
 
     def target(self, step):
         self._install_gateways()

@@ -23,6 +23,11 @@ RECORDS = ("a/A", "b/A")
 HOSTS = (*WORDS, *PORTS, *RECORDS)
 # Only `Share` asks for it.
 COMMON_HOST = "e"
+# Only `Serve` asks for the first, and only `Front` for the second.
+PATH_HOST, FRONT_HOST = "p", "q"
+OTHER_WORDS = (COMMON_HOST, PATH_HOST, FRONT_HOST)
+# These exist in `red` once a `Serve` has come, until a `Workload` deletes them.
+SERVICES = ("web", "api", "green")
 DOMAIN = "example.com"
 PLUGINS = ("bouncer", "geoblock", "waf")
 # That of the Service `web` in `red`.
@@ -32,7 +37,7 @@ step = dataclass(frozen=True, repr=False)
 
 
 def full_name(host):
-    return f"{host}.{DOMAIN}" if host in (*WORDS, COMMON_HOST) else host.replace("/", f".{DOMAIN}/")
+    return f"{host}.{DOMAIN}" if host in WORDS + OTHER_WORDS else host.replace("/", f".{DOMAIN}/")
 
 
 def gateways_of(tenant):
@@ -225,6 +230,50 @@ class Share(Step):
 
     def details(self):
         return ["deleted"] if self.annotations is None else self.annotations
+
+
+@step
+class Serve(Step):
+    """Create or replace a source of `PATH_HOST` in `red`. Without paths, delete it.
+
+    The source `route` is an HTTPRoute, and any other an Ingress. `written_paths` reads the paths.
+    """
+
+    source: str
+    paths: tuple
+    annotations: dict = field(default_factory=dict)
+
+    @property
+    def is_route(self):
+        return self.source == "route"
+
+    def details(self):
+        return self.annotations
+
+
+@step
+class Workload(Step):
+    """Delete one of the `SERVICES`, or create it again."""
+
+    name: str
+    exists: bool
+
+
+@step
+class Front(Step):
+    """Apply red's route for `FRONT_HOST` through the Gateway for both tenants."""
+
+    annotations: dict
+    has_list: bool = False
+
+
+@step
+class Hostless(Step):
+    """Apply a route of `blue` without hostnames at that Gateway. An empty path deletes it."""
+
+    path: str
+    annotations: dict = field(default_factory=dict)
+    has_list: bool = False
 
 
 @step

@@ -1,0 +1,108 @@
+"""Checks the fourteenth invariant for the visitors of a host. It is the reverse of `admissions`.
+
+1. If its sources are sound and nothing is held, whoever they all admit gets in.
+2. While a change waits, whoever got in before and is still admitted gets in.
+3. If its resource was deleted and a source still asks for it, it returns, or the run is not green.
+
+`blocks` and `revocations` say when the manual announces a block.
+"""
+
+from tests.histories import serving, strange_keys
+from tests.histories.doors import HAND, OPEN, admitted, in_words
+from tests.histories.steps import WORDS, full_name
+
+INVARIANT = 14
+_OF_SSO = {"sso", "roles", "users"}
+
+
+class Guests:
+    """Knows the hosts that the stacks have had online."""
+
+    def __init__(self, tenants, referee):
+        self._tenants, self._referee = tenants, referee
+        self._before = referee.sights
+        # By host: the stack and the namespace for which the last complete run has left it online.
+        self._online = {}
+
+    def deploying(self, _offers):
+        self._before = self._referee.sights
+
+    def deployed(self, result, *, is_done):
+        """Check each host after a deployment."""
+        referee = self._referee
+        for host in WORDS:
+            case, sight = referee.cases[host], referee.sights[host]
+            if is_done and self._is_judged(case, sight):
+                referee.met["the guests of a host are checked"] += 1
+                is_held = full_name(host) in result.held
+                referee.report(INVARIANT, host, self._check_guests(case, sight, is_held=is_held))
+            if is_done and self._is_lost(case, sight):
+                referee.met["a deleted resource cannot return"] += 1
+                if result.code == 0:
+                    found = "a lost host stays away in a green run", f"{case.asks}"
+                    referee.report(INVARIANT, host, [found])
+            elif is_done and sight.visits and (live := case.live(sight)):
+                self._online[host] = case.stack, live.backends
+            else:
+                self._online.pop(host, None)
+
+    def _is_lost(self, case, sight):
+        if sight.lives or self._before[case.host].lives or case.record.lost:
+            return False
+        owners = {ask.namespace for ask in case.asks}
+        is_wanted = all(ask.door.enabled and not ask.door.blocked for ask in case.asks)
+        has_gateway = case.record.gateway or any(ask.gateway for ask in case.asks)
+        is_own = self._online.get(case.host) == (case.stack, owners)
+        return is_own and is_wanted and not has_gateway
+
+    def _is_judged(self, case, sight):
+        record, asks = case.record, case.asks
+        if not asks or case.wishes != asks or case.host in self._referee.elsewhere:
+            return False
+        if record.lost or record.is_moving or record.edited or record.owner == HAND:
+            return False
+        if {ask.namespace for ask in asks} != {record.owner or asks[0].namespace}:
+            return False
+        if record.stack not in ("", case.stack) or sight.lives[1:]:
+            return False
+        if any(live.is_shared or live.stack != case.stack for live in sight.lives):
+            return False
+        return _can_be_merged(asks) and not self._has_announced_outage(case)
+
+    def _has_announced_outage(self, case):
+        """Say whether the manual has a reason to refuse or block a host, whoever is admitted."""
+        tenants = self._tenants
+        asking = tenants.asking(case.host)
+        if any(strange_keys.has_any(tenants.ingresses[it], strange_keys.DOUBTFUL) for it in asking):
+            return True
+        routes = serving.anywhere(tenants, case.host)
+        if any(route.filter or route.beside or not route.asks for route in routes):
+            return True
+        for ask in case.asks:
+            has_sign = ask.is_unclear or ask.is_unmet or ask.loses_filter or ask.outdated
+            has_default_login = case.settings.get("defaultLogin") and not ask.door.has_login
+            # A mistake beside a Gateway's annotations, or a Gateway that admits no route.
+            if has_sign or has_default_login or (ask.gateway and ask.is_flawed):
+                return True
+            # An `allow` of a Gateway does not skip the login of its route, or the reverse.
+            if tenants.on_gateway(ask.gateway) and ask.door.rules:
+                return True
+        return len(asking) != len(case.asks)
+
+    def _check_guests(self, case, sight, *, is_held):
+        guests = frozenset.intersection(*(admitted(ask.door) for ask in case.asks))
+        if is_held or any(ask.is_flawed for ask in case.asks):
+            guests &= self._before[case.host].visits
+        if kept_out := guests - sight.visits:
+            yield "a visitor whom the sources admit is kept out", f"{in_words(kept_out)} at {sight}"
+
+
+def _can_be_merged(asks):
+    """Say whether the manual admits exactly those whom each source admits.
+
+    It admits fewer for different lists of rules, and for different kinds of login.
+    """
+    closing = [ask for ask in asks if ask.door != OPEN]
+    if len({ask.door for ask in closing}) <= 1:
+        return not (asks[1:] and any(ask.door.private for ask in asks))
+    return all(ask.named <= _OF_SSO for ask in closing)

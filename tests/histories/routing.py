@@ -1,0 +1,157 @@
+"""Checks both ways which Service answers each request for the host of the step `Serve`.
+
+1. A sound path is answered by all its Services that exist, and by no other.
+2. A path that waits keeps its backends, and the requests that reached the Service which it names.
+   Nothing else answers it. All paths wait for a hold, and for a mistake in a protection.
+3. Nothing answers a rule without backends, a redirect that may hide something, or no path.
+4. A run that closes a live path for a rule that Pangolin cannot express is not green.
+5. If the resource is deleted, the host returns as it was, or the run is not green.
+"""
+
+import re
+from typing import NamedTuple
+
+from tests.histories.asks import UNREADABLE
+from tests.histories.guests import INVARIANT
+from tests.histories.steps import PATH_HOST, full_name
+from tests.histories.written_paths import WrittenPath, choose_winner
+
+_NAME = full_name(PATH_HOST)
+_FOLDERS = ("/app", "/app/admin", "/api", "/admin", "/.well-known/dav")
+PROBES = ("/", "/other", *_FOLDERS, *(f"{folder}/x" for folder in _FOLDERS))
+# An invalid value of these stops the paths of its source.
+_STOPPING = ("backend-scheme", "rewrite-path", "host-header")
+_NOBODY = frozenset()
+
+
+class Routers(NamedTuple):
+    """The host at one moment.
+
+    Attributes:
+        answers: The Services that get each of the `PROBES`, were the host not blocked.
+        by_path: The Services of each router, by its path and whether that is exact.
+    """
+
+    answers: dict
+    by_path: dict
+    is_blocked: bool
+
+
+class Routing:
+    """Compares the routers of Pangolin with the written paths."""
+
+    def __init__(self, server, tenants, referee):
+        self._server, self._tenants, self._referee = server, tenants, referee
+        self._before = self._read_routers()
+        # The answers that the last complete run has left, if all runs since were complete.
+        self._deployed = {}
+
+    def deploying(self, _offers):
+        self._before = self._read_routers()
+
+    def lost(self):
+        """Note that pic has lost its memory."""
+        self._deployed = {}
+
+    def deployed(self, result, *, is_done):
+        """Check the host after a deployment."""
+        now, written = self._read_routers(), self._list_written()
+        if is_done and written:
+            self._referee.met["the paths of a host with several are checked"] += 1
+            found = [*self._check_probes(result, written, now), *self._check_losses(result, now)]
+            found = [(symptom, f"{detail}, with {now.by_path}") for symptom, detail in found]
+            self._referee.report(INVARIANT, PATH_HOST, found)
+        if not (is_done and written):
+            self._deployed = {}
+        elif now.by_path:
+            self._deployed = {} if now.is_blocked else now.answers
+
+    def _read_routers(self):
+        routes = [route for route in self._server.routes if route.host == _NAME]
+        answers = {}
+        for probe in PROBES:
+            matching = [route for route in routes if route.serves(_NAME, probe)]
+            first = max(matching, key=lambda route: (route.priority, len(route.rule)), default=None)
+            answers[probe] = _list_services(first) if first else _NOBODY
+        by_path = {_parse_router_path(route.rule): _list_services(route) for route in routes}
+        return Routers(answers, by_path, any(route.access == "blocked" for route in routes))
+
+    def _list_written(self):
+        """Return the paths of all sources, the oldest source first."""
+        written = []
+        for step in self._tenants.served.values():
+            is_stopped = any(step.annotations.get(key) == UNREADABLE for key in _STOPPING)
+            written += (WrittenPath.parse(it)._replace(is_stopped=is_stopped) for it in step.paths)
+        return written
+
+    def _select_counting(self, written):
+        """Return the paths without those that close nothing."""
+        plain = [path for path in written if not (path.is_conditional or path.is_harmless_redirect)]
+        old, taken = self._before.by_path, {path.key for path in plain}
+        alone = (path for path in written if path.is_conditional and path.key not in taken)
+        return [*plain, *(path for path in alone if path.key in old or not old)]
+
+    def _check_probes(self, result, written, now):
+        sources = self._tenants.served.values()
+        has_mistake = any(step.annotations.get("rules") == UNREADABLE for step in sources)
+        # A hold of wider access lets backends change, but does not promise that.
+        is_held = _NAME in result.held
+        counting, existing = self._select_counting(written), self._tenants.workloads
+        # The manual announces these, and `imposed` checks them.
+        may_be_down = has_mistake or any("block-access" in step.annotations for step in sources)
+        may_be_down |= is_held and (self._before.is_blocked or not self._before.by_path)
+        for probe in PROBES:
+            path, got = choose_winner(counting, probe), now.answers[probe]
+            least = most = _NOBODY
+            if path and path.services and not path.is_conditional:
+                least = most = frozenset(existing.intersection(path.services))
+                if has_mistake or is_held or path.waits(existing):
+                    least, old = self._find_bounds(path, probe, is_held=is_held)
+                    most = old | most if is_held and not path.waits(existing) else old
+                    self._referee.met["a path waits"] += 1
+            if not now.is_blocked and got - most:
+                yield "a request reaches a Service that it must not", f"{probe} at {sorted(got)}"
+            is_down = now.is_blocked or not now.by_path
+            if (least and not may_be_down) if is_down else least - got:
+                yield "a request does not reach its Service", f"{probe} and {sorted(least)}"
+
+    def _find_bounds(self, path, probe, *, is_held):
+        """Return the Services that must answer a request of a waiting path, and those that may."""
+        before = self._before
+        own, reached = before.by_path.get(path.key, _NOBODY), before.answers[probe]
+        common = reached.intersection(path.services)
+        if before.is_blocked:
+            return _NOBODY, own | reached
+        # Pangolin has one router for a path, so it cannot keep a part of another one's backends.
+        if reached == frozenset(path.services) and reached <= self._tenants.workloads:
+            return common, own | reached
+        return _NOBODY if is_held else own & reached, own | (reached if common else _NOBODY)
+
+    def _check_losses(self, result, now):
+        if result.code != 0:
+            return
+        counting = self._select_counting(self._list_written())
+        for key, services in self._before.by_path.items():
+            rule = next((path for path in counting if path.key == key), None)
+            is_closed = services and not now.by_path.get(key) and not self._before.is_blocked
+            if is_closed and rule and (rule.feature or rule.redirect):
+                yield "a live path closes in a green run", f"{key}"
+        for probe, services in self._deployed.items() if not self._before.by_path else ():
+            path = choose_winner(counting, probe)
+            is_wanted = path and path.services and services & self._tenants.workloads
+            if is_wanted and not now.answers[probe]:
+                yield "a deleted host does not return as it was in a green run", probe
+
+
+def _list_services(route):
+    found = (re.search(r"//([\w-]+)\.[\w-]+\.svc", url) for url in route.backends)
+    return frozenset(match[1] for match in found if match)
+
+
+def _parse_router_path(rule):
+    """Return the path of a router as `WrittenPath.key`."""
+    if exact := re.search(r"Path\(`(.*)`\)", rule):
+        return exact[1], True
+    if prefix := re.search(r"PathRegexp\(`\^(.*)\(/\|\$\)`\)", rule):
+        return prefix[1].replace("\\", ""), False
+    return "/", False
