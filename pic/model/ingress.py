@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from pic.model import names
 from pic.model.access_control.access import Access, Rewrite
-from pic.model.notices import Misplaced, Reason, Ref
+from pic.model.notices import Misplaced, Problem, Reason, Ref
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.ports import HostOrPort
 from pic.model.proxies import Filter, ProxyRule
@@ -134,6 +134,8 @@ class IngressPath:
         where: Its place in the Ingress, such as `spec.rules[0].http.paths[1]`.
         others: More backends, which get equal shares of the requests. Only a route has them.
         rewrite: The change that a filter of a route makes to the path.
+        is_conditional: Whether a route's match takes only some of its requests, as by a header.
+        obstacle: Why Pangolin cannot apply the route's rule for it, which planning adds.
     """
 
     path: str
@@ -142,6 +144,8 @@ class IngressPath:
     where: str = field(default="", compare=False)
     others: tuple[IngressBackend, ...] = ()
     rewrite: Rewrite | None = None
+    is_conditional: bool = False
+    obstacle: Problem | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -420,6 +424,14 @@ class Acceptance(NamedTuple):
     stale: bool
 
 
+class Redirect(NamedTuple):
+    """The target of a rule's redirect. An empty field stays as in the request, or is not fixed."""
+
+    scheme: str
+    hostname: str
+    path: str
+
+
 @dataclass(frozen=True, slots=True)
 class RouteRule:
     """One rule of an HTTPRoute.
@@ -434,6 +446,7 @@ class RouteRule:
         headers: The request headers that it sets, as sorted lines; one without a value is removed.
         response_headers: The same for responses.
         mistakes: The values that the API server would refuse, each with its reason.
+        redirect: Where it redirects to, unless it has a further filter that does more than headers.
     """
 
     where: str
@@ -446,6 +459,7 @@ class RouteRule:
     headers: tuple[str, ...] | None
     mistakes: tuple[tuple[Reason, str], ...] = ()
     response_headers: tuple[str, ...] | None = None
+    redirect: Redirect | None = None
 
     @property
     def host_access(self) -> Access:

@@ -18,12 +18,19 @@ class FlagMark(Enum):
     OPTED_OUT: The host is public by `sso: "false"`, in spite of `pic:defaultLogin`. During a hold,
         the entry's `annotations` may be outdated or empty.
     MANY_LOGINS: The host was to lose its login with more others than `pic:autoApprove` allows.
+    IMPOSED_LOGIN: No owner of the host asks for its login, and the host had none before.
+    IMPOSED_BLOCK: The same for its block.
     """
 
     INFERRED = auto()
     AWAITED = auto()
     OPTED_OUT = auto()
     MANY_LOGINS = auto()
+    IMPOSED_LOGIN = auto()
+    IMPOSED_BLOCK = auto()
+
+
+IMPOSED_MARKS = frozenset({FlagMark.IMPOSED_LOGIN, FlagMark.IMPOSED_BLOCK})
 
 
 @dataclass(frozen=True, slots=True)

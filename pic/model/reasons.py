@@ -336,6 +336,13 @@ class Reason(StrEnum):
         "Kubernetes, Pangolin or Pi-hole did not accept pic's last change to the host.",
         lambda: f"Correct what the message names, and {wording.advise(Deploy())}.",
     )
+    HOST_LOST = _declare_warning(
+        "HostLost",
+        "pic has exposed the host, and its resource is gone, for example after a new installation"
+        " of Pangolin. pic cannot create it again, because it would refuse it as a new host.",
+        "Correct what the message names. Until then, each run fails. If the host should go, delete"
+        " its Ingress or route.",
+    )
     HOST_NOT_ALLOWED = _declare_warning(
         "HostNotAllowed",
         "The setting pic:hostPolicy does not allow the host in this namespace. Or the Ingress"

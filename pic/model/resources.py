@@ -22,6 +22,7 @@ from pic.model.backends import Backend
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.ingress import Deletion, Key, Owner
 from pic.model.knowledge import Knowledge
+from pic.model.marks import FlagMark
 from pic.model.notices import Ref
 from pic.model.ports import HostOrPort
 from pic.model.register import ProxyEntry
@@ -279,6 +280,7 @@ class Resource(HostOrPort):
         waiting_backends: The backends that the live host has while this change waits
             (`closed_paths`). It is None if they all stay, and empty if no path may serve.
         invalid_block: The source whose invalid `block-access` is the only cause to block it.
+        imposed: The mark for a login or a block that no owner asks for (`guard.imposed_marks`).
     """
 
     host: str
@@ -303,6 +305,7 @@ class Resource(HostOrPort):
     former_names: tuple[FormerName, ...] = field(default=(), compare=False)
     waiting_backends: tuple[Backend, ...] | None = field(default=None, compare=False)
     invalid_block: Ref | None = field(default=None, compare=False)
+    imposed: frozenset[FlagMark] = field(default=frozenset(), compare=False)
 
     @property
     def policy(self) -> AccessPolicy:

@@ -13,6 +13,8 @@ _TEXT_BY_FLAG = {
     FlagMark.AWAITED: formats.AWAITED_MARK,
     FlagMark.OPTED_OUT: formats.OPTED_OUT_MARK,
     FlagMark.MANY_LOGINS: formats.MANY_LOGINS_MARK,
+    FlagMark.IMPOSED_LOGIN: formats.IMPOSED_LOGIN_MARK,
+    FlagMark.IMPOSED_BLOCK: formats.IMPOSED_BLOCK_MARK,
 }
 _FLAG_BY_TEXT = {text: flag for flag, text in _TEXT_BY_FLAG.items()}
 

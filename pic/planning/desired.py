@@ -154,6 +154,7 @@ class Desired:
         readable_sources: The sources that decide the access of each host, if none has an error.
         claimants: Who wins each claimed host.
         unclear_requirements: The hosts whose `require-login` is only invalid or misspelt.
+        invalid_sso: The mistake of each claimed host whose `sso` is neither true nor false.
         narrowers: One for the target of the hosts; empty if there is none, or it has not answered.
     """
 
@@ -186,6 +187,7 @@ class Desired:
     readable_sources: Mapping[str, Sequence[Key]] = frozendict()
     claimants: Mapping[str, Claimants] = frozendict()
     unclear_requirements: frozenset[str] = frozenset()
+    invalid_sso: Mapping[str, Stop] = frozendict()
     narrowers: tuple[HostNarrower, ...] = field(default=(), compare=False, repr=False)
 
     def __or__(self, other: Desired) -> Desired:

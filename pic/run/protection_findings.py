@@ -1,8 +1,9 @@
 """Lists the findings for which a deployment fails. No I/O.
 
-A finding is a protection that is missing or unverified, a mistyped list of roles, a block that no
-annotation asks for, or a loss without its replacement. `pic up` reads the hosts again after it has
-written them. A review and a Pulumi program predict the findings from their plan.
+A finding is a protection that is missing or unverified, a mistyped list of roles or `sso`, a block
+that no annotation asks for, a lost host that cannot return, or a loss without its replacement.
+`pic up` reads the hosts again after it has written them. A review and a Pulumi program predict the
+findings from their plan.
 """
 
 from collections import defaultdict
@@ -30,6 +31,10 @@ lazy from pic.run.status_checks.rows import list_risky_rows
 
 LOST = "has lost access without its replacement"
 _UNVERIFIED = "not known to be protected"
+_LABELS = {
+    Reason.MISTYPED_ROLES: "waiting for a corrected list of roles",
+    Reason.HOST_LOST: "offline, and cannot return",
+}
 
 
 def list_findings(
@@ -121,7 +126,7 @@ def _build_blocks(
         for row in rows
         if (risks := [risk for risk in row.risks if needs_answer or not _awaits_operator(risk)])
     ]
-    blocks += _build_slip_blocks(context.plan.notices)
+    blocks += _build_slip_blocks(context)
     blocked = block_claims.find_deployed_blocks(context.plan, context.snapshot.live)
     return blocks + build_outage_blocks(_find_unrequested_blocks(context, blocked))
 
@@ -141,15 +146,19 @@ def _build_risk_block(row: StatusRow, risks: Sequence[HostProblem]) -> Block:
     return Block("!", row.host or "/".join(row.key), label, details=details)
 
 
-def _build_slip_blocks(notices: Sequence[Notice]) -> list[Block]:
-    """Return a block for each mistyped list of roles, also of a host that is refused for it."""
+def _build_slip_blocks(context: RunContext) -> list[Block]:
+    """Return a block for each mistake that fails each run, even if its host is refused for it."""
     slips = {
-        (notice.host or "", format_sentence(notice.message))
-        for notice in notices
-        if notice.reason is Reason.MISTYPED_ROLES
+        (notice.host or "", _LABELS[notice.reason], notice.message)
+        for notice in context.plan.notices
+        if notice.reason in _LABELS
     }
-    label = "waiting for a corrected list of roles"
-    return [Block("!", host, label, details=(message,)) for host, message in sorted(slips)]
+    invalid_sso = context.log.desired.invalid_sso
+    slips |= {(host, "waiting for a valid sso", stop.message) for host, stop in invalid_sso.items()}
+    return [
+        Block("!", host, label, details=(format_sentence(message),))
+        for host, label, message in sorted(slips)
+    ]
 
 
 def _select_planned_blocks(plan: Plan) -> set[str]:

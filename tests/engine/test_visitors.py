@@ -209,3 +209,18 @@ def test_no_visitor_reaches_the_new_backend_under_the_old_access(site: Site) -> 
 
     assert [{"a /", LOGIN} <= set(it) for it in answers] == [True] * 4
     assert [it for seen in answers for it in seen if it.startswith("b ")] == []
+
+
+def test_the_root_switches_beside_a_stale_path_and_a_hidden_one_stays_closed(site: Site) -> None:
+    hidden = ("/internal", "Prefix", "nowhere")
+    site.ingress("paths", {}, (*ROOT, ("/old", "Prefix", "b"), hidden))
+    site.up()
+    site.finds({("paths", "/"): "a /", ("paths", "/old"): "b /old", ("paths", "/internal"): "502"})
+
+    site.ingress("paths", {}, (("/", "Prefix", "c"), ("/old", "Prefix", "gone"), hidden))
+    site.up()
+
+    site.finds(
+        {("paths", "/"): "c /", ("paths", "/old"): "b /old", ("paths", "/internal/x"): "502"}
+    )
+    assert site.up().is_idle

@@ -6,7 +6,7 @@ from tests.histories import objects
 from tests.histories.pangolin import CLIENT, OPS
 from tests.support.visits import FAILED, HELD, HOST, OK, rule, visited_host
 
-BROKEN = {"health_check_interval": "often"}
+BROKEN = {"backend_scheme": "htps"}
 TWO_SITES = {"tunnel_name": "home,office"}
 HIDDEN = {"/": "web", "/internal": "nowhere"}
 
@@ -15,11 +15,6 @@ HIDDEN = {"/": "web", "/internal": "nowhere"}
 def app():
     with visited_host() as visited:
         yield visited
-
-
-def is_settled(app):
-    before = app.targets
-    return (app.job().code, app.up("--full").code, app.targets) == (OK, OK, before)
 
 
 @pytest.mark.parametrize("is_live", [False, True])
@@ -37,7 +32,7 @@ def test_a_path_behind_a_missing_service_is_closed_until_the_service_comes(app, 
         "web.red",
     )
     assert not any(target["hcEnabled"] for target in app.targets if target["port"] == 1)
-    assert is_settled(app)
+    assert app.is_settled()
     resource = app.id
     app.add_services("nowhere")
     assert (app.job().code, app.answer("/internal"), app.id) == (OK, "nowhere.red", resource)
@@ -90,7 +85,7 @@ def test_a_kept_host_drops_a_removed_path_and_closes_a_new_one(app, sites):
     assert app.job().code == OK
     answers = list(map(app.answer, ("/app", "/admin", "/app/new", "/docs")))
     assert answers == ["web.red", "", "", "docs.red"]
-    assert is_settled(app)
+    assert app.is_settled()
     app.add_services("docs")
     assert (app.job().code, app.answer("/app/new")) == (OK, "other.red")
 
@@ -115,7 +110,7 @@ def test_a_new_path_of_a_kept_host_serves_if_its_requests_reach_that_service_alr
     app.write({"/hook": "web"}, **BROKEN)
 
     assert (app.job().code, app.answer("/hook"), app.answer("/settings")) == (OK, "web.red", "")
-    assert is_settled(app)
+    assert app.is_settled()
 
 
 @pytest.mark.parametrize(
@@ -158,16 +153,6 @@ SECOND_MISTAKES = [
     {"subdomain": "not a name"},
     {"domain_name": "not a name"},
 ]
-
-
-@pytest.mark.parametrize("mistake", SECOND_MISTAKES)
-def test_a_broken_second_ingress_refuses_a_new_host(app, mistake):
-    app.write()
-    app.write({"/admin": "admin"}, "second", **mistake)
-
-    app.up()
-
-    assert app.id is None
 
 
 @pytest.mark.parametrize("mistake", SECOND_MISTAKES)

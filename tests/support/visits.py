@@ -105,6 +105,11 @@ class Visited:
         run = self.approve(run) if run.code == HELD else run
         assert run.code == OK, run.out + run.err
 
+    def is_settled(self):
+        """Say whether two more runs end with 0, and change no backend."""
+        before = self.targets
+        return (self.job().code, self.up("--full").code, self.targets) == (OK, OK, before)
+
     def say(self, *words):
         """Return the exit code of a verb, and all that it prints on one line."""
         result = self.lab.pic(*words)

@@ -295,11 +295,14 @@ def _list_unexposed_hosts(context: RunContext) -> list[Json]:
     blocked = {notice.host for notice in context.plan.notices if notice.reason in causes}
     held = {change.host for change in context.plan.held}
     kept_down = (context.kept_down & held) - blocked
+    unreturned = {it.host for it in context.plan.notices if it.reason is Reason.HOST_LOST}
     for host in hosts:
         if host["state"] == Ending.HELD and host["host"] in kept_down:
             host.update(down=True)
         if host["state"] == accounts.PLANNED and host["host"] in lost:
             host.update(lost=True, message=message)
+        if host["host"] in unreturned:
+            host.update(lost=True)
     return hosts
 
 

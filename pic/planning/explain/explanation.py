@@ -39,9 +39,8 @@ from pic.planning.hosts.backends.routes import Routes
 from pic.planning.hosts.claims import Claim, ClaimedHost, DomainBasis
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
 from pic.planning.hosts.rules import ResolvedTunnel
-from pic.planning.sources import annotations, selection
+from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.keys import REQUIRE_LOGIN, SECRET_REFS
-from pic.planning.sources.paths import describe_path
 from pic.planning.sources.selection import Selected
 from pic.settings.parse import Settings
 
@@ -308,7 +307,7 @@ class Explainer:
             stop=stop,
             claimants=claimants,
             facts=tuple(self._list_host_facts(claimed_host, resource)) if claimed_host else (),
-            paths=tuple(self._list_path_facts(host)),
+            paths=tuple(self._list_path_facts(host, resource)),
             resource=resource,
             held=held_changes,
             live=live,
@@ -466,7 +465,7 @@ class Explainer:
         # A claim has the protection without the exact annotation, so it was misspelt.
         return _describe_misspelling(name, asking[0]) if asking else ""
 
-    def _list_path_facts(self, host: str) -> Iterator[PathFact]:
+    def _list_path_facts(self, host: str, resource: Resource | None) -> Iterator[PathFact]:
         """Yield each path of a host with its backend, and then the paths that cannot be used."""
         routing = self.log.get_last_decision(Routes, host)
         if routing is None:
@@ -478,10 +477,14 @@ class Explainer:
             if is_default_scheme and origin == wording.name_setting("backendScheme"):
                 origin = DEFAULT
             yield PathFact(route.written, route.ingress.about, origin, backend=route.backend)
+        staying = paths.index_serving_backends(resource.spec.targets if resource else ())
         for written, _ in routing.closed if routing.can_close else ():
-            if written.closed.path:
-                where = describe_path(written.path)
-                yield PathFact(where, written.claim.ingress.about, backend=written.closed)
+            closed = paths.with_servable_paths([written.closed])[0]
+            # A waiting path may have kept its backends.
+            backends = staying.get(paths.make_path_key(closed))
+            for backend in backends or ([written.closed] if closed.path else ()):
+                where = paths.describe_path(written.path)
+                yield PathFact(where, written.claim.ingress.about, backend=backend)
         for ingress, problem in routing.broken:
             yield PathFact("", ingress.about, problem=problem.message)
 

@@ -19,7 +19,7 @@ the register and Pulumi's state have it, and without the mark later runs would t
 from collections.abc import Sequence
 from typing import assert_never
 
-from pic.model.marks import EntryMark, FlagMark, LimitMark
+from pic.model.marks import IMPOSED_MARKS, EntryMark, FlagMark, LimitMark
 from pic.model.notices import Verdict
 from pic.model.register import AnyEntry
 from pic.model.resources import Record, Resource
@@ -72,7 +72,7 @@ def compute_next_marks(
     """
     marks: set[EntryMark] = set()
     if entry and (declared is None or declared.kept):
-        marks = set(entry.marks) - {FlagMark.INFERRED}
+        marks = set(entry.marks) - {FlagMark.INFERRED, *IMPOSED_MARKS}
     for change in held:
         mark = _make_limit_mark(change.verdict, request.settings)
         if mark and _leaves_mark(change):

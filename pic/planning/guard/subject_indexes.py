@@ -211,6 +211,14 @@ class HostSubjects:
         lives = self._inventory.get_own_objects(host)
         return is_registered and all(map(self._is_garbage_collected, lives))
 
+    def is_lost(self, host: str) -> bool:
+        """Say whether a host has no object, although the last run has left it exposed."""
+        entry = self._memory.register.hosts.get(host)
+        if entry is None or entry.gone or entry.closed or entry.second_name_of:
+            return False
+        is_elsewhere = host in self.left_with_operator or self._inventory.get_own_objects(host)
+        return not is_elsewhere and self._memory.is_confirmed(host)
+
     @cached_property
     def left_with_operator(self) -> set[str]:
         """The registered hosts that only an object of the stack's former operator has.

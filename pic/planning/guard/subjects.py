@@ -18,8 +18,9 @@ from dataclasses import dataclass, replace
 from operator import attrgetter
 
 from pic.model.access_control.access import Access
-from pic.model.access_control.policy import AccessPolicy, Part
+from pic.model.access_control.policy import LOGINS, OPEN, AccessPolicy, Part
 from pic.model.access_control.secrets import Stamp
+from pic.model.marks import FlagMark
 from pic.model.notices import Ref
 from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
@@ -126,6 +127,16 @@ class HostSubject:
         return policy
 
     @property
+    def approved_without_imposed(self) -> AccessPolicy:
+        """`approved` without a login or a block that may end with its cause (`imposed_marks`)."""
+        policy = self.approved
+        if FlagMark.IMPOSED_BLOCK in self.entry.marks:
+            policy = replace(policy, blocked=False)
+        if FlagMark.IMPOSED_LOGIN in self.entry.marks:
+            policy = policy.with_parts_from(OPEN, LOGINS & self.entry.declared.managed)
+        return policy
+
+    @property
     def cut_lists(self) -> Access:
         """What an administrator has taken off the host's lists (`hosts.cut_lists`)."""
         # A write of pic's that did not arrive is no edit in the dashboard.
@@ -135,7 +146,7 @@ class HostSubject:
 
     def compare_access(self, resource: Resource) -> tuple[AccessPolicy, AccessPolicy]:
         """Return the host's approved access, and the access that a planned resource gives it."""
-        before = self.approved
+        before = self.approved_without_imposed
         wanted = effective_access.compute_policy_after(resource, self.current)
         # A host that was deployed with `require-login` counts as having had a login.
         if self.entry.requires_login and not (resource.requires_login or resource.kept):

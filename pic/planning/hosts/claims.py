@@ -25,8 +25,9 @@ from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.sources.annotations import KEPT, NO_OPTIONS, PREFIX, IngressOptions
-from pic.planning.sources.paths import describe_path
+from pic.planning.sources.annotations import NO_OPTIONS, PREFIX, IngressOptions
+from pic.planning.sources.keys import PATHS_WAIT
+from pic.planning.sources.paths import describe_path, may_have_expression
 from pic.planning.sources.selection import Selected, check_host_policy, is_solver_path
 from pic.settings.parse import Settings
 
@@ -108,6 +109,7 @@ class Claim(HostOrPort):
         unverified: The tunnel's organisation has no verified domain that covers the host.
         error: Why pic cannot tell what this Ingress wants for the host; None if it can. A claim
             with an error can only keep a live host as it is.
+        path_error: The mistake for which all its paths wait, while the host's others do not.
         rule_host: The host of the rule, before annotations move it.
         basis: What decided the base domain; None for a claim that only keeps a live host.
         by_wildcard: The source is a wildcard route. It only protects the host of another route.
@@ -126,6 +128,7 @@ class Claim(HostOrPort):
     tunnel: ResolvedTunnel | Problem | None = None
     paths: tuple[IngressPath, ...] = ()
     error: Problem | None = None
+    path_error: Problem | None = None
     rule_host: str = ""
     basis: DomainBasis | None = None
     by_wildcard: bool = False
@@ -136,6 +139,11 @@ class Claim(HostOrPort):
     def organization(self) -> Organization | None:
         """The Pangolin organisation of the claim's tunnel, if that is known."""
         return self.tunnel.organization if isinstance(self.tunnel, ResolvedTunnel) else None
+
+    @property
+    def is_placed(self) -> bool:
+        """Whether pic knows the site and the base domain that it asks for."""
+        return isinstance(self.tunnel, ResolvedTunnel) and "tunnel-name" not in self.options.invalid
 
     @property
     def object_name(self) -> str:
@@ -445,7 +453,7 @@ class ClaimReader:
             key = f"{PREFIX}subdomain"
             message = (
                 f"{key} needs an Ingress with one host, but this Ingress has {len(by_host)}. Until"
-                f" this is corrected, {KEPT}"
+                f" this is corrected, {PATHS_WAIT}"
             )
             problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=key)
             self.notices.add(ingress, problem)
@@ -473,9 +481,8 @@ class ClaimReader:
 
         def make_claim(host: str) -> Claim:
             paths = tuple(by_host.get(host, ()))
-            return Claim(
-                host, ingress, options=options, error=error, paths=paths, has_all_paths=bool(paths)
-            )
+            claim = Claim(host, ingress, options=options, paths=paths, has_all_paths=bool(paths))
+            return self._with_mistake(claim, error)
 
         live_hosts = [live.host for live in self._list_live_objects(ingress)]
         guessed = {*by_host, *self.inventory.find_registered_hosts(ingress)}.difference(live_hosts)
@@ -567,8 +574,8 @@ class ClaimReader:
         except names.UnusableHostError as error:
             self._refuse_invalid_host(ingress, host, error)
             problem = self.refused[-1].problem
-            guess = Claim(host, ingress, options=options, paths=paths, error=problem)
-            self._guessed_claims.append(replace(guess, has_all_paths=True))
+            guess = Claim(host, ingress, options=options, paths=paths, has_all_paths=True)
+            self._guessed_claims.append(self._with_mistake(guess, problem))
             return
         # If annotations move a host, the result depends on the base domain. That is uncertain while
         # the tunnel is unusable or no verified domain covers the host, so the live hosts stay.
@@ -579,7 +586,7 @@ class ClaimReader:
                 self.notices.add(ingress, problem)
                 yield from self._make_waiting_claims(ingress, options, problem)
                 return
-        yield Claim(
+        claim = Claim(
             public_name,
             ingress,
             options=options,
@@ -588,11 +595,26 @@ class ClaimReader:
             unverified=unverified,
             tunnel=tunnel,
             paths=paths,
-            error=options.unusable or selected.errors.get(host),
+            error=selected.errors.get(host),
             rule_host=host,
             basis=basis,
             has_all_paths=True,
         )
+        yield self._with_mistake(claim, options.unusable) if options.unusable else claim
+
+    def _with_mistake(self, claim: Claim, mistake: Problem) -> Claim:
+        """Return a claim with a mistake in its settings, which stops as little as it can."""
+        source, options = claim.ingress, claim.options
+        is_vague = "path-regex" in options.invalid and may_have_expression(claim.paths)
+        # A proxy serves all paths of a host whatever pic does, and an operator cannot close one.
+        can_close = self.settings.capabilities.direct and not (source.gateway or source.controller)
+        if (
+            can_close
+            and claim.has_all_paths
+            and not (options.stops_host or is_vague or claim.error)
+        ):
+            return replace(claim, path_error=mistake)
+        return replace(claim, error=mistake)
 
     def _choose_tunnel(self, selected: Selected, host: str) -> ResolvedTunnel | Problem:
         """Return the tunnel for a host of a source, or why that tunnel cannot be used.

@@ -215,6 +215,12 @@ def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
         unclear_requirements=frozenset(
             claimed.host for claimed in claimed_hosts if _has_unclear_requirement(claimed)
         ),
+        invalid_sso={
+            claimed.host: options.invalid_sso.stop
+            for claimed in claimed_hosts
+            for options in reversed(claimed.options)
+            if options.invalid_sso
+        },
         requested_access={
             merged.claimed.live.key: merged.requested
             for merged in hosts

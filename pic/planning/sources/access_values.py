@@ -39,6 +39,8 @@ _EMAIL = re.compile(
 )
 # An identity provider may give a user an address that a whitelist would not take.
 _LIKE_EMAIL = re.compile(r"[^@#][^@]*@[^@.]+(\.[^@.]+)+")
+# Two addresses without a comma between them.
+_TWO_EMAILS = re.compile(r"@[^@.]+\.[^@]+@[^@.]+\.")
 _SECRET = re.compile(HOST_PATTERN.replace("A-Z", ""))
 # ASCII without the space and the backtick, which would end the rule of the proxy.
 _PATH = re.compile(r"/[!-_a-~]*")
@@ -56,6 +58,7 @@ def parse_names(text: str) -> tuple[str, ...]:
     """Return the usernames and email addresses in a list."""
     found = {name for item in lists.split_items(text) for name in _split_addresses(item)} - {""}
     _check_names(found)
+    _check_commas(found)
     return tuple(sorted(found))
 
 
@@ -76,6 +79,11 @@ def parse_roles(text: str) -> tuple[str, ...]:
 def _check_names(names: set[str]) -> None:
     if not names or not all(map(str.isprintable, names)):
         raise UnusableError("names, separated by commas")
+
+
+def _check_commas(names: Iterable[str]) -> None:
+    if any(map(_TWO_EMAILS.search, names)):
+        raise UnusableError("names, with a comma between any two addresses")
 
 
 def parse_emails(text: str) -> tuple[str, ...]:
@@ -130,6 +138,7 @@ def salvage_names(text: str, old: Iterable[str], *, are_emails: bool) -> tuple[s
 
 def _check_name(item: str) -> list[str]:
     _check_names({item.expandtabs()} - {""})
+    _check_commas(_split_addresses(item))
     return [item]
 
 

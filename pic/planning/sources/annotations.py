@@ -1,7 +1,7 @@
 """Reads the annotations by which an Ingress controls how pic exposes it.
 
 An unreadable value never makes a host more open. An unreadable sso or block-access protects the
-host. Any other unreadable value leaves the hosts of the Ingress as they are. `keys` lists them.
+host. `keys` lists the annotations, and says what any other unreadable value stops.
 """
 
 import re
@@ -23,6 +23,7 @@ from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
 from pic.planning.sources.foreign import peers
 from pic.planning.sources.keys import (
     ACCESS_AS_CODE,
+    HEALTH_CHECK,
     IMPLY_SSO,
     KEPT,
     KEYS,
@@ -35,9 +36,12 @@ from pic.planning.sources.keys import (
     REQUIRE_LOGIN,
     SECRET_REFS,
     SENSITIVE,
+    STOP_NOTHING,
+    STOP_PATHS,
     VISIBILITY,
     WHO_PASSES,
     Key,
+    describe_invalid_effect,
 )
 from pic.planning.sources.look_alikes import LookAlike
 lazy from pic.planning.sources import access_values, list_comments
@@ -112,7 +116,8 @@ class IngressOptions:
 
     Attributes:
         tunnel: With or without a namespace, and several with commas; None if none is named.
-        is_kept: A value is unreadable, so the hosts of the Ingress stay as they are.
+        is_kept: A value is unreadable, so the paths of the Ingress stay as they are.
+        stops_host: That value stops the other sources of its hosts too.
         hosts_unknown: The unreadable value is one that decides the public hosts.
         foreign_protection: Annotations of another controller that protect the hosts, unless one
             of pic's annotations decides who gets in.
@@ -131,6 +136,8 @@ class IngressOptions:
         unclear: The annotations about access that have no valid value, although the source has
             them, or a misspelt or misplaced key that stands for them.
         sso_by_mistake: `sso` is true only because of an unclear annotation that implies it.
+        invalid_sso: The problem of an `sso` that is neither true nor false.
+        has_imposed_sso: `sso` is true only because of that value.
     """
 
     enabled: Switch = Switch.ABSENT
@@ -143,6 +150,7 @@ class IngressOptions:
     path_regex: bool = False
     scheme: str | None = None
     is_kept: bool = False
+    stops_host: bool = False
     hosts_unknown: bool = False
     foreign_protection: tuple[Misplaced, ...] = ()
     access: Access = NO_ACCESS
@@ -158,6 +166,8 @@ class IngressOptions:
     role_lists: tuple[tuple[str, ...], ...] = field(default=(), compare=False)
     unclear: frozenset[str] = field(default=frozenset(), compare=False)
     sso_by_mistake: bool = field(default=False, compare=False)
+    invalid_sso: Problem | None = field(default=None, compare=False)
+    has_imposed_sso: bool = field(default=False, compare=False)
     problems: tuple[Problem, ...] = field(default=(), compare=False)
     unusable: Problem | None = field(default=None, compare=False)
 
@@ -165,6 +175,11 @@ class IngressOptions:
     def asks_for_block(self) -> bool:
         """Whether a valid value asks for a block. An invalid one gets only a temporary block."""
         return self.block_access and not self.block_by_mistake
+
+    @property
+    def has_invalid_check(self) -> bool:
+        """Whether a key of the health check is invalid, so that the whole check stays as it is."""
+        return not self.invalid.isdisjoint(HEALTH_CHECK)
 
     @property
     def renames_hosts(self) -> bool:
@@ -385,6 +400,7 @@ def with_misplaced_keys(
     return replace(
         options,
         is_kept=True,
+        stops_host=True,
         unusable=options.unusable or problem,
         problems=problems,
         credential_unreadable=options.credential_unreadable
@@ -433,14 +449,12 @@ class _Reader:
         self.problems: list[Problem] = []
         # The problems that keep the source's hosts as they are, by annotation.
         self.unreadable: dict[str, Problem] = {}
-        self.invalid: set[str] = set()
+        self.invalid: dict[str, Problem] = {}
 
     def parse_options(self, namespace: str, inherited: Access) -> IngressOptions:
         """Return the options of all of pic's annotations on the source, with the problems found.
 
-        If a value is unreadable, the result has `is_kept` set, and the source's hosts stay as they
-        are. `namespace` is the source's, and `inherited` is the access that a route's Gateway asks
-        for.
+        `namespace` is the source's, and `inherited` is the access that a route's Gateway asks for.
         """
         self.report_unknown_keys()
         options = IngressOptions(
@@ -465,13 +479,19 @@ class _Reader:
             problem for name, problem in self.unreadable.items() if name in _HOST_NAME_KEYS
         ]
         unclear = self.list_unclear_names()
+        is_sso_invalid = (
+            parse_switch(self.values, "sso", null=Switch.UNREADABLE) is Switch.UNREADABLE
+        )
         return replace(
             options,
             unclear=unclear,
             invalid=frozenset(self.invalid),
             block_by_mistake=options.block_access and not self.has_valid_block(),
             sso_by_mistake=options.sso and not self.means_sso(options.access, unclear),
+            invalid_sso=self.invalid["sso"] if is_sso_invalid else None,
+            has_imposed_sso=is_sso_invalid and options.sso and not self.has_other_cause_for_sso(),
             is_kept=bool(self.unreadable),
+            stops_host=not STOP_PATHS.issuperset(self.unreadable),
             hosts_unknown=bool(name_errors),
             credential_unreadable=not _CREDENTIAL_OR_PRIVATE_KEYS.isdisjoint(self.unreadable),
             protection_unreadable=not RESTRICTING.isdisjoint(self.unreadable),
@@ -487,7 +507,7 @@ class _Reader:
         for name in sorted(others.difference(NAMES))[:MOST_KEYS]:
             if name in self.unreadable or sounds_like_protection(name):
                 meant.add(suggest_name(name))
-        return RESTRICTING.intersection(self.invalid | meant.difference(self.values))
+        return RESTRICTING.intersection(self.invalid.keys() | meant.difference(self.values))
 
     def has_valid_block(self) -> bool:
         """Say whether `block-access` has a valid true, even under a misspelt key."""
@@ -536,12 +556,11 @@ class _Reader:
                 problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
             self.problems.append(problem)
 
-    def report_invalid_value(self, name: str, allowed: str, effect: str = KEPT) -> None:
+    def report_invalid_value(self, name: str, allowed: str, effect: str = "") -> None:
         """Record the problem that the annotation `name` has an unusable value.
 
-        `allowed` says what the value must be, and `effect` what pic does until it is corrected. The
-        default, `KEPT`, says that the source's hosts stay as they are. To bring that about, the
-        problem then also goes into `self.unreadable`.
+        `allowed` says what the value must be, and `effect` what pic does until it is corrected.
+        Without one, the problem goes into `self.unreadable` if it stops anything.
         """
         value = self.values[name]
         shown = "null" if value is None else repr(value[:80])[:80]
@@ -552,7 +571,8 @@ class _Reader:
         if variable := describe_unfilled((value or "")[:1024]):
             shown = f"{shown} ({variable})"
         message = (
-            f"{PREFIX}{name} is {shown}, but must be {allowed}. Until it is corrected, {effect}"
+            f"{PREFIX}{name} is {shown}, but must be {allowed}. Until it is corrected,"
+            f" {effect or describe_invalid_effect(name)}"
         )
         if value is None and name in RESTRICTING:
             message += (
@@ -562,8 +582,8 @@ class _Reader:
             )
         problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=f"{PREFIX}{name}")
         self.problems.append(problem)
-        self.invalid.add(name)
-        if effect is KEPT:
+        self.invalid[name] = problem
+        if not effect and name not in STOP_NOTHING:
             self.unreadable[name] = problem
 
     def parse_protection(self, name: str, effect: str) -> bool:
@@ -595,12 +615,15 @@ class _Reader:
         if implying and parse_switch(self.values, "sso") is Switch.OFF:
             allowed = f"true or absent when {implying[0]} is set"
             self.report_invalid_value("sso", allowed, "pic requires a login")
-        is_private = (self.values.get(VISIBILITY) or "").strip().lower() == "private"
+        return asked or self.has_other_cause_for_sso()
+
+    def has_other_cause_for_sso(self) -> bool:
+        """Say whether any key but `sso` itself requires SSO, even a misspelt one."""
         return (
-            asked
-            or is_private
-            or bool(implying)
+            (self.values.get(VISIBILITY) or "").strip().lower() == "private"
+            or not self.values.keys().isdisjoint(IMPLY_SSO)
             or any(alike.name in IMPLY_SSO and _is_risky_typo(alike) for alike in self.look_alikes)
+            or any(alike.name == "sso" and _is_applied(alike) for alike in self.look_alikes)
         )
 
     def parse_access(self, namespace: str, inherited: Access) -> Access:
@@ -632,14 +655,14 @@ class _Reader:
     def parse_pass_through_option(self, option: Option) -> Value | None:
         """Return the value of an annotation that pic passes on to Pangolin unchanged.
 
-        The result is None if the annotation is absent. An unusable value is reported, and gives
-        False for a boolean and None otherwise.
+        The result is None if the annotation is absent, or unusable and reported.
         """
         name = option.annotation
         if name not in self.values:
             return None
         if option.type is BOOLEAN:
-            return self.parse_switch(name) is Switch.ON
+            state = self.parse_switch(name)
+            return None if state is Switch.UNREADABLE else state is Switch.ON
         return self.parse_annotation(
             name, partial(access_values.parse_typed_value, value_type=option.type)
         )
@@ -655,8 +678,8 @@ class _Reader:
             self.report_invalid_value(
                 "health-check-mode", f"http when health-check-{'path' if path else 'status'} is set"
             )
-            return None
-        if not (path or interval or port or mode or status):
+        is_valid = self.invalid.keys().isdisjoint(HEALTH_CHECK)
+        if not (is_valid and (path or interval or port or mode or status)):
             return None
         return HealthCheck(path or "/", interval, port, mode=mode or "http", status=status)
 
@@ -698,9 +721,7 @@ class _Reader:
             self.report_invalid_value(name, f"at most {longest} characters long")
         return too_long
 
-    def parse_switch(
-        self, name: str, effect: str = KEPT, *, null: Switch = Switch.ABSENT
-    ) -> Switch:
+    def parse_switch(self, name: str, effect: str = "", *, null: Switch = Switch.ABSENT) -> Switch:
         """Parse a yes-or-no annotation, and report an unreadable value."""
         state = parse_switch(self.values, name, null=null)
         if state is Switch.UNREADABLE:

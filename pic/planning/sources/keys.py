@@ -11,7 +11,28 @@ from pic.planning.sources.look_alikes import LookAlikes, is_one_edit, simplify_n
 PREFIX = "pangolin.ingress.k8s.io/"
 # What an unreadable value does to the hosts of its Ingress, as messages and documentation say it.
 KEPT = "existing hosts change only to gain protection, and new hosts are not exposed"
+PATHS_WAIT = "its source keeps its present backends, and exposes nothing new"
+OLD_VALUE = "the setting keeps its old value, or its default on a new host"
 REQUIRE_LOGIN = "require-login"
+HEALTH_CHECK = tuple(
+    f"health-check-{key}" for key in ("path", "interval", "port", "mode", "status")
+)
+# A mistake in one of these stops nothing else.
+STOP_NOTHING = frozenset({*HEALTH_CHECK, "sticky-session"})
+# A mistake in one of these stops the paths of its source. Any other stops the whole host.
+STOP_PATHS = frozenset(
+    {
+        *("tunnel-name", "domain-name", "subdomain", "host-header", "tls-server-name"),
+        *("path-regex", "backend-scheme", "rewrite-path", "rewrite-type"),
+    }
+)
+
+
+def describe_invalid_effect(name: str) -> str:
+    """Return what an invalid value of an annotation does, unless it counts as a protection."""
+    if name in STOP_NOTHING:
+        return OLD_VALUE
+    return PATHS_WAIT if name in STOP_PATHS else KEPT
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,13 +43,18 @@ class Key:
         name: Without the prefix.
         values: The allowed values.
         meaning: Its effect.
-        unreadable: The effect of a value that cannot be read.
+        own_effect: The effect of a value that cannot be read, if it is not the usual one.
     """
 
     name: str
     values: str
     meaning: str
-    unreadable: str = KEPT
+    own_effect: str = ""
+
+    @property
+    def unreadable(self) -> str:
+        """The effect of a value that cannot be read."""
+        return self.own_effect or describe_invalid_effect(self.name)
 
 
 _ACCESS_KEYS = (
@@ -106,7 +132,10 @@ KEYS = (
         " as docs.example.com",
     ),
     Key(
-        "sso", "true, false", "true requires SSO, and lets in administrators", "a login is required"
+        "sso",
+        "true, false",
+        "true requires SSO, and lets in administrators",
+        "a login is required, and each run fails",
     ),
     Key(
         REQUIRE_LOGIN,

@@ -383,12 +383,21 @@ def make_path_key(backend: Backend) -> str:
     return path.replace(_REST_OF_PATH, _SLASH_OR_END).replace("(?P<", "(?<")
 
 
-def select_serving_backends(backends: Iterable[Backend], other: Backend) -> list[Backend]:
-    """Return the backends that serve the path of another one."""
-    key = make_path_key(other)
-    return [
-        backend for backend in backends if not backend.is_closed and make_path_key(backend) == key
-    ]
+def index_serving_backends(backends: Iterable[Backend]) -> dict[str, list[Backend]]:
+    """Return the backends that close no path, by `make_path_key`."""
+    by_key: dict[str, list[Backend]] = {}
+    for backend in backends:
+        if not backend.is_closed:
+            by_key.setdefault(make_path_key(backend), []).append(backend)
+    return by_key
+
+
+def may_have_expression(written: Iterable[IngressPath]) -> bool:
+    """Say whether `path-regex` decides what one of the paths of an Ingress means."""
+    return any(
+        path.kind is PathType.IMPLEMENTATION_SPECIFIC and path.path not in ("", "/")
+        for path in written
+    )
 
 
 def _with_usable_path(backend: Backend) -> Backend:

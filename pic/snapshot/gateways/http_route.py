@@ -20,6 +20,7 @@ from pic.model.ingress import (
     Ingress,
     IngressPath,
     PathType,
+    Redirect,
     RouteRule,
     Rule,
     ServiceBackend,
@@ -28,7 +29,7 @@ from pic.model.notices import Reason
 from pic.settings.kinds import SERVICE
 from pic.snapshot import parse
 from pic.snapshot.gateways.gateway import format_condition, parse_parent_ref
-from pic.snapshot.loose import get_maps, get_referent_kind
+from pic.snapshot.loose import get_map, get_maps, get_referent_kind
 from pic.snapshot.proxies.route_rules import parse_proxy_rule
 from pic.snapshot.strict import parse_list, parse_map, parse_maps
 
@@ -42,6 +43,8 @@ _REWRITES = {
     "ReplaceFullPath": ("replaceFullPath", RewriteType.EXACT),
 }
 _IGNORED = ("timeouts", "retry", "sessionPersistence")
+# A match with one of these fields takes only some requests for its path.
+_CONDITIONS = ("headers", "method", "queryParams")
 _OF_RULE = frozenset({"name", "matches", "filters", "backendRefs", *_IGNORED})
 _OF_BACKEND = frozenset({"group", "kind", "namespace", "name", "port", "weight"})
 # Without `$`, which the proxy would take for a group of the expression.
@@ -119,6 +122,22 @@ def _redirects_to_https(rule: Raw, hostnames: Sequence[str]) -> bool:
             return False
 
 
+def _parse_redirect(rule: Raw) -> Redirect | None:
+    match [
+        each for each in get_maps(rule, "filters") if as_str(each.get("type")) not in _MODIFIERS
+    ]:
+        case [{"type": "RequestRedirect", "requestRedirect": {**target}}]:
+            path = get_map(target, "path")
+            is_whole = path.get("type") == "ReplaceFullPath"
+            return Redirect(
+                as_str(target.get("scheme")),
+                as_str(target.get("hostname")),
+                as_str(path.get("replaceFullPath")) if is_whole else "",
+            )
+        case _:
+            return None
+
+
 class _RuleReader:
     """Collects the unsupported fields while it reads one rule."""
 
@@ -148,6 +167,7 @@ class _RuleReader:
             headers=self.headers.get(_OF_REQUEST) or None,
             mistakes=tuple(self.mistakes),
             response_headers=self.headers.get(_OF_RESPONSE) or None,
+            redirect=_parse_redirect(body),
         )
 
     def list_items(self, body: Raw, name: str) -> list[tuple[str, Raw]]:
@@ -178,7 +198,10 @@ class _RuleReader:
         first = next(iter(backends), None)
         others = tuple(backends[1:])
         value = as_str(path.get("value")) or "/"
-        return IngressPath(value, kind or PathType.EXACT, first, where, others, self.rewrite)
+        is_conditional = any(map(match.get, _CONDITIONS))
+        return IngressPath(
+            value, kind or PathType.EXACT, first, where, others, self.rewrite, is_conditional
+        )
 
     def parse_backends(self, body: Raw) -> list[ServiceBackend]:
         weights: dict[ServiceBackend, int] = {}

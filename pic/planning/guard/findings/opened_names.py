@@ -128,7 +128,7 @@ def _measure_approved_openness(host: HostSubject) -> Openness:
     """
     if host.entry.opened_behind_block:
         return Openness.NONE
-    return _measure_unblocked_openness(host.approved)
+    return _measure_unblocked_openness(host.approved_without_imposed)
 
 
 def _measure_unblocked_openness(policy: AccessPolicy) -> Openness:

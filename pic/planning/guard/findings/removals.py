@@ -19,10 +19,11 @@ from pic.planning.ownership.memory import Memory
 
 @dataclass(frozen=True, slots=True)
 class Removal:
-    """A host or a record that pic would remove now."""
+    """A host or a record that pic would remove now, and whether an earlier run has held that."""
 
     name: str
     namespace: str
+    was_held: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,7 +50,8 @@ def find_excess_removals(
     """Return the removals that must be held, each with the limit that it exceeds.
 
     A namespace over its own limit has all its removals held. If the other removals and the recent
-    ones together exceed the limit for the whole stack, every removal is held.
+    ones together exceed the limit for the whole stack, every removal is held. A removal that an
+    earlier run has held counts against no new one in another namespace.
 
     Args:
         removals: The removals that pic would make now: either of hosts or of DNS records.
@@ -84,15 +86,22 @@ def find_excess_removals(
         if count > limits[namespace]:
             over_limit[namespace] = Excess(count, limits[namespace], namespace)
     # Held removals do not count towards the total, and no namespace adds more than its own limit.
-    total = 0
+    held_earlier = Counter(removal.namespace for removal in removals if removal.was_held)
+    shares, new_shares = Counter[str](), Counter[str]()
     for namespace, limit in limits.items():
         passing = 0 if namespace in over_limit else removed_now[namespace]
-        total += min(removed_earlier[namespace] + passing, limit)
+        shares[namespace] = min(removed_earlier[namespace] + passing, limit)
+        passing = max(passing - held_earlier[namespace], 0)
+        new_shares[namespace] = min(removed_earlier[namespace] + passing, limit)
+    whole_total, new_total = shares.total(), new_shares.total()
     stack_limit = memory.limits.compute_max_removals(
         max(registered_counts.total(), sum(live.values()))
     )
     held = {}
     for removal in removals:
+        total = new_total - new_shares[removal.namespace] + shares[removal.namespace]
+        if removal.was_held:
+            total = whole_total
         if removal.namespace in over_limit:
             held[removal] = over_limit[removal.namespace]
         elif total > stack_limit:

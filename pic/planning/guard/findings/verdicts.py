@@ -12,8 +12,10 @@ source may just not have been applied yet, as in a rebuilt cluster. A host `is_c
 run has blocked it in place of deleting it, to preserve its settings from Pangolin's dashboard.
 """
 
+from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
+from itertools import compress
 
 from pic.model.resources import LiveRecord, LiveResource
 from pic.planning.desired import Cause, Desired
@@ -262,17 +264,25 @@ class Verdicts:
         """Return the changes to hold, which are all of them if there are more than `limit`.
 
         Within the limit, a change is held only if it always needs an approval (`ignores_limit`), or
-        if an earlier run has held it and has noted that with the subject (`is_marked`).
+        if an earlier run has held it and has noted that with the subject (`is_marked`). Such a
+        change counts against no further change in another namespace.
         """
         listed = list(changes)
-        if len(listed) > limit:
-            return listed
+        memory = self._request.memory
+        waiting = [
+            change.ignores_limit or hold_marks.is_marked(change, memory) for change in listed
+        ]
+        waiting_counts = Counter(
+            _choose_namespace(change.subject) for change in compress(listed, waiting)
+        )
+        further_count = waiting.count(False)
         held = []
-        for change in listed:
-            if change.ignores_limit:
+        for change, is_waiting in zip(listed, waiting, strict=True):
+            if is_waiting:
+                is_only_marked = len(listed) <= limit and not change.ignores_limit
+                held.append(replace(change, was_held_earlier=True) if is_only_marked else change)
+            elif further_count + waiting_counts[_choose_namespace(change.subject)] > limit:
                 held.append(change)
-            elif hold_marks.is_marked(change, self._request.memory):
-                held.append(replace(change, was_held_earlier=True))
         return held
 
     def _find_retargets(self) -> Iterator[GuardedChange]:
@@ -346,8 +356,17 @@ class Verdicts:
         """
         subjects = self._subjects
         memory = self._request.memory
+        marked = {
+            name: kinds.MarkedRemoval(
+                subject=subject,
+                cause=self._find_cause(subject),
+                may_have_been_all=self._hosts_survive,
+            )
+            for name, subject in to_remove.items()
+        }
         new_removals = [
-            Removal(subject.id, min(subject.owners, default="")) for subject in to_remove.values()
+            Removal(name, _choose_namespace(subject), hold_marks.is_marked(marked[name], memory))
+            for name, subject in to_remove.items()
         ]
         # An earlier removal stops counting once its subject is planned again (`returning`). That is
         # not so if another namespace asks for the subject, because that move may be held.
@@ -366,11 +385,8 @@ class Verdicts:
             cause = self._find_cause(subject)
             excess = over_limit.get(new_removal)
             is_over_alone = excess is not None and new_removal in over_limit_alone
-            marked = kinds.MarkedRemoval(
-                subject=subject, cause=cause, may_have_been_all=self._hosts_survive
-            )
-            if hold_marks.is_marked(marked, memory) and not is_over_alone:
-                yield marked
+            if new_removal.was_held and not is_over_alone:
+                yield marked[new_removal.name]
             elif excess is not None:
                 yield kinds.RemovalOverLimit(
                     subject=subject,
@@ -383,3 +399,8 @@ class Verdicts:
     def _find_cause(self, subject: Subject) -> Cause | None:
         """Return why nothing asks for a subject any more, such as a deleted source."""
         return self._desired.removal_reasons.get(subject.live.key) if subject.live else None
+
+
+def _choose_namespace(subject: Subject) -> str:
+    """Return the namespace against which a change counts: of several owners, the first."""
+    return min(subject.owners, default="")

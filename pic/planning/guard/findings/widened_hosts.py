@@ -203,5 +203,5 @@ def _list_deployed_widenings(
     for name, host in {change.subject.id: change.subject for change in passing}.items():
         if isinstance(host, HostSubject) and name in declared:
             after = effective_access.compute_policy_after(declared[name], host.current)
-            if found := find_widenings_to_approve(host.approved, after):
+            if found := find_widenings_to_approve(host.approved_without_imposed, after):
                 yield host, found

@@ -92,23 +92,26 @@ class FilterHistory:
                 is_login = kind == FilterKind.LOGIN
                 self.missed.append(MissedFilter(name, is_login=is_login, routes=exposed))
 
-    def merge_with_entry(self, entry: ProxyEntry, *, has_unapproved_loss: bool) -> ProxyEntry:
+    def merge_with_entry(
+        self, entry: ProxyEntry, *, has_unapproved_loss: bool, had_login: bool
+    ) -> ProxyEntry:
         """Return an entry with the filters that the register must keep.
 
         The entry keeps the hashes of a route that is absent for now. With `has_unapproved_loss`, it
         also keeps those of the routes that have lost a filter, so that the next run finds the loss.
+        `had_login` says that Pangolin has kept strangers out until this run, and not by a block.
         """
         passed = []
         filter_ids = self._routes_by_filter.keys() | self._remembered_hashes.keys()
         for filter_id in sorted(filter_ids, key=self._rank_by_importance):
             name, kind = filter_id
             # The proxy sees the tunnel's address for every visitor, so an address list may admit
-            # them all, and pic blocks such a host. Lifting that block needs an approval already. If
-            # the list were remembered, removing it to end the block would need a second approval.
+            # them all, and pic blocks such a host. If it was public, that block ends with the list,
+            # so the list is not remembered. Its removal would need an approval.
             is_new_list = (
                 kind == FilterKind.ADDRESS_LIST and filter_id not in self._remembered_hashes
             )
-            if is_new_list and self._policy.blocked:
+            if is_new_list and self._policy.blocked and not had_login:
                 continue
             covered = self._routes_by_filter.get(filter_id, set())
             unsettled = self._find_undecided_routes(filter_id)

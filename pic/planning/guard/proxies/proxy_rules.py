@@ -3,6 +3,7 @@
 pic blocks such a host for one of these causes:
 
 - The proxy has an address list. It sees the tunnel's address for every visitor, and may admit all.
+  That block is an imposed one (`imposed_marks`).
 - A new route of the host's owner has a filter that pic does not know.
 - A route has lost its login, and nobody has approved that.
 """
@@ -10,7 +11,9 @@ pic blocks such a host for one of these causes:
 from collections.abc import Collection
 from dataclasses import replace
 
+from pic.model.access_control.policy import AccessPolicy
 from pic.model.decisions import Blocked, Declared, Fate, Unpublished
+from pic.model.marks import FlagMark
 from pic.model.notices import Reason, Verdict
 from pic.model.register import ProxyEntry
 from pic.model.resources import Resource
@@ -23,7 +26,7 @@ from pic.planning.guard.rules.cases import HostCase
 from pic.planning.guard.rules.holds import UNWRITABLE
 from pic.planning.guard.rules.temporary_blocks import make_block
 from pic.planning.guard.subjects import HostSubject
-from pic.planning.hosts.proxies import exposure
+from pic.planning.hosts.proxies import exposure, strangers
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 
 
@@ -114,7 +117,12 @@ class ProxyRules:
         has_unapproved_loss = bool(logins.routes_with_lost_filter) and logins.token not in approved
         tokens = proxy_entries.select_tokens_to_keep(exposures, resource, virtual_host, approved)
         proxy = proxy_entries.build_proxy_entry(case.run, exposures, resource, unapproved)
-        proxy = logins.merge_with_entry(proxy, has_unapproved_loss=has_unapproved_loss)
+        before = case.subject.approved if case.subject else None
+        proxy = logins.merge_with_entry(
+            proxy,
+            has_unapproved_loss=has_unapproved_loss,
+            had_login=bool(before and not before.blocked and not strangers.can_enter(before)),
+        )
         fate = _with_proxy(fate, resource, tokens, proxy)
         if not exposures.can_block:
             return fate
@@ -122,7 +130,9 @@ class ProxyRules:
         about = exposures.choose_notice_object(resource)
         if bypassed := virtual_host.find_bypassed_lists(policy):
             case.run.notices.put(exposure.make_list_block_notice(virtual_host, bypassed, about))
-            fate = replace(fate, resource=fate.resource.with_block())
+            fate = _block_for_list(fate, policy)
+        elif case.name in case.run.desired.list_blocks and policy.blocked:
+            fate = fate if isinstance(fate, Blocked) else _block_for_list(fate, policy)
         elif unapproved.blocks:
             reason = "A route has a filter that pic does not know"
             fate = make_block(case, fate.resource, policy, reason)
@@ -153,6 +163,12 @@ class ProxyRules:
         if not self._exposures.find_virtual_host(host.live):
             return resource
         return replace(resource, owners=host.live.sources, labels=host.live.labels)
+
+
+def _block_for_list(fate: Declared, policy: AccessPolicy) -> Blocked:
+    resource = fate.resource.with_block()
+    resource = replace(resource, imposed=resource.imposed | {FlagMark.IMPOSED_BLOCK})
+    return Blocked(resource, replace(policy, blocked=True), reason="")
 
 
 def _with_proxy[FateT: Declared | Unpublished](

@@ -133,10 +133,12 @@ class SharedHostGuard:
             planned, virtual_host, self.exposures.find_approved_tokens(planned)
         )
         logins = self.exposures.compare_logins(planned, virtual_host)
-        opens = _opens_in_pangolin(
-            before=host.approved, after=self.exposures.compute_effective_policy(planned)
-        )
-        if opens or _exposes_unknown_filter(host, unapproved):
+        after = self.exposures.compute_effective_policy(planned)
+        # What pic has imposed ends by itself, unless a filter has gone or may be hidden from pic.
+        may_hide_list = self.exposures.unlisted_kinds and _had_filters(host)
+        is_unsafe = logins.routes_with_lost_filter or (may_hide_list and strangers.can_enter(after))
+        before = host.approved if is_unsafe else host.approved_without_imposed
+        if _opens_in_pangolin(before, after) or _exposes_unknown_filter(host, unapproved):
             self._hold_opening(host, planned, virtual_host, logins)
             return
         if unapproved.blocks and self.exposures.can_block:
@@ -162,10 +164,8 @@ class SharedHostGuard:
 
         The new visitors would reach every route there, so the routes are judged as for a new host.
         """
-        # A filter that the register remembers may be an address list that pic can no longer see.
-        had_filters = bool(host.entry.proxy and host.entry.proxy.filters)
         unapproved = self.exposures.find_unapproved_as_new(
-            planned, virtual_host, counts_unlisted=self.exposures.is_strict or had_filters
+            planned, virtual_host, counts_unlisted=self.exposures.is_strict or _had_filters(host)
         )
         if unapproved.items:
             self.changes.append(
@@ -173,6 +173,11 @@ class SharedHostGuard:
             )
         if logins.routes_with_lost_filter:
             self.changes.append(replace(logins.make_change(host), is_opening=True))
+
+
+def _had_filters(host: HostSubject) -> bool:
+    """Say whether the register has a filter, which may be a list that pic can no longer see."""
+    return bool(host.entry.proxy and host.entry.proxy.filters)
 
 
 def _opens_in_pangolin(before: AccessPolicy, after: AccessPolicy) -> bool:

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from pic.model import serialise
 from pic.model.decisions import Absent, Closed, Declared, Fate, Untouched
+from pic.model.notices import NO_STOP, Notice, Reason
 from pic.model.register import GoneBy, HostEntry
 from pic.model.resources import LiveResource, Resource
 from pic.planning.guard import kinds
@@ -44,6 +45,29 @@ def explain_absence(case: HostCase, fate: Fate) -> Fate:
     if hosts.is_gone_without_pic(case.name):
         return Absent(GoneBy.KUBERNETES)
     return fate
+
+
+def report_lost_host(case: HostCase, fate: Fate) -> Fate:
+    """Keep the entry of an exposed host that has lost its resource and cannot return, and warn.
+
+    So each run fails, until the host returns or no source of its owner asks for it.
+    """
+    run, name = case.run, case.name
+    memory, desired = run.request.memory, run.desired
+    claimants = desired.claimants.get(name)
+    if not (claimants and isinstance(fate, Absent) and run.hosts.is_lost(name)) or case.held:
+        return fate
+    entry = memory.register.hosts[name]
+    cause = desired.obstacles.get(name, NO_STOP)
+    sources = run.request.snapshot.index_sources()
+    source = next((sources[key] for key in claimants.keys if key in sources), None)
+    # The resource of a conflict may be pic's former one, which someone has taken back.
+    is_taken = claimants.home != entry.namespace or cause.reason is Reason.HOST_CONFLICT
+    if source is None or is_taken or (entry.tenants and source.namespace not in entry.tenants):
+        return fate
+    message = f"{name} has lost its resource, and cannot return: {cause.message}"
+    run.notices.put(Notice(Reason.HOST_LOST, source.about, message, name))
+    return Untouched()
 
 
 def _make_closed_resource(live: LiveResource) -> Resource:

@@ -4,16 +4,24 @@ from collections.abc import Mapping, Sequence
 from functools import cached_property, partial
 
 from pic.model.access_control.rule_lists import Rules
-from pic.model.decisions import NO_NOTES, Declared, EntryNotes, Fate, get_remembered_resource
+from pic.model.decisions import (
+    NO_NOTES,
+    Declared,
+    EntryNotes,
+    Fate,
+    get_declared_resource,
+    get_remembered_resource,
+)
 from pic.model.ingress import Ingress, Key
 from pic.model.marks import EntryMark, FlagMark
 from pic.model.resources import Resource
 from pic.model.stored_marks import sort_marks
-from pic.planning.guard import hold_marks, kinds
+from pic.planning.guard import hold_marks, imposed_marks, kinds
 from pic.planning.guard.auto_approval.explicit_edits import ExplicitEdits
 from pic.planning.guard.findings.opened_names import OpenedNames
 from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
 from pic.planning.guard.rules.cases import GuardRun, HostCase
+from pic.planning.hosts import logins
 from pic.planning.ownership import change_reasons
 from pic.planning.sources import annotations
 
@@ -64,21 +72,23 @@ class EntryNoter:
             cut_lists=waiting.cut_lists if waiting else NO_NOTES.cut_lists,
         )
 
-    def compute_marks(self, case: HostCase, declared: Resource | None) -> tuple[EntryMark, ...]:
+    def compute_marks(self, case: HostCase, fate: Fate) -> tuple[EntryMark, ...]:
         """Return the marks for the entry of one host."""
         request = self._run.request
         entry = request.memory.register.hosts.get(case.name)
-        marks = hold_marks.compute_next_marks(
-            request, entry, case.held, declared, case.live_subject
-        )
-        if not (declared and request.settings.default_login):
-            return marks
-        is_held = bool(case.held)
-        if hold_marks.needs_opt_out_mark(
-            declared, self._run.desired, request.memory, is_held=is_held
-        ):
-            return sort_marks((*marks, FlagMark.OPTED_OUT))
-        return marks
+        declared = get_declared_resource(fate)
+        marks: set[EntryMark] = {
+            *hold_marks.compute_next_marks(request, entry, case.held, declared, case.live_subject),
+            *imposed_marks.compute_marks(case, fate),
+        }
+        if declared and request.settings.default_login:
+            # An invalid `sso` has replaced the opt-out, whose deletion still brings the login.
+            had_opt_out = FlagMark.IMPOSED_LOGIN in marks and entry and logins.has_opted_out(entry)
+            if had_opt_out or hold_marks.needs_opt_out_mark(
+                declared, self._run.desired, request.memory, is_held=bool(case.held)
+            ):
+                marks.add(FlagMark.OPTED_OUT)
+        return sort_marks(marks)
 
     def _has_default_login(self, name: str) -> bool:
         """Say whether the login of a host, if it has one, came from `pic:defaultLogin`."""

@@ -47,6 +47,7 @@ def decide_fate(
 
     # A host that should go is closed if its deletion would lose something.
     fate = departures.close_host(case, fate)
+    fate = departures.report_lost_host(case, fate)
     fate = departures.explain_absence(case, fate)
 
     # Last, describe the resource as the target will have it. Nobody's access changes here.

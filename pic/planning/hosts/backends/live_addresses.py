@@ -46,6 +46,12 @@ class LiveAddresses:
         usable = Counter((route.backend.ip, route.backend.port) for route in routing.routes)
         return bool(served - usable)
 
+    def may_stay(self, backend: Backend) -> bool:
+        """Say whether a waiting path may keep a live backend, which a machine's permission ends."""
+        if service := self._resolver.find_service_at(backend.ip):
+            return not service.external
+        return ".svc" in backend.ip or self._is_allowed(backend, self._namespaces)
+
     def find_withdrawal(self, entry: HostEntry | None) -> Problem | None:
         """Return a problem if the host leads only to machines that are no longer allowed."""
         backends = self._live.spec.serving

@@ -1,17 +1,18 @@
 """Collects the routes of one public host: every path of its claims with its backend.
 
-The first of equal paths wins, in the order of the claims. A path whose backend cannot be used is
-closed, so that no other path gets its requests. `pic.planning.hosts.merge` decides whether the host
-has to wait instead.
+The first of equal paths wins, in the order of the claims. A path with a mistake counts as closed,
+so that no other path gets its requests. `path_mistakes` decides what a live host keeps of it.
 """
 
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
+from itertools import chain
 from typing import NamedTuple, assert_never
 
 from pic.core import wording
 from pic.core.text import describe_unfilled
+from pic.model.access_control.access import Rewrite
 from pic.model.backends import CLOSED_ADDRESS, Backend
 from pic.model.ingress import Ingress, IngressBackend, IngressPath, PathType
 from pic.model.notices import Notice, Problem, Reason
@@ -42,6 +43,7 @@ class Route(NamedTuple):
     Attributes:
         written: The path as the Ingress has it, with its place, for messages.
         scheme_origin: What decided the scheme.
+        has_invalid_check: Whether the health check of its Ingress is invalid.
     """
 
     backend: Backend
@@ -49,6 +51,7 @@ class Route(NamedTuple):
     ingress: Ingress
     written: str
     scheme_origin: str = ""
+    has_invalid_check: bool = False
 
 
 class WrittenPath(NamedTuple):
@@ -56,11 +59,18 @@ class WrittenPath(NamedTuple):
 
     Attributes:
         closed: The backend that would close it.
+        named: The backends that it names and that exist, even if it may not get them now.
     """
 
     path: IngressPath
     claim: Claim
     closed: Backend
+    named: tuple[Backend, ...] = ()
+
+    @property
+    def obstacle(self) -> Problem | None:
+        """The mistake in its source's settings or in its rule, for which it waits."""
+        return self.claim.path_error or self.path.obstacle
 
 
 @dataclass(slots=True)
@@ -69,22 +79,26 @@ class Routes:
 
     Attributes:
         can_close: Whether the target can close a path. An operator pools all backends of a host.
+        live: The backends that the host has; empty for a new host, and if pic has not read them.
         routes: The usable ones, in the order of the claims and their paths.
         broken: The paths that have a mistake, each with its problem.
         written: The paths that Pangolin can match, whether or not their backends are usable.
         closed: Those without a usable backend, each with the reason of its mistake, if it has one.
         has_unreadable_path: Whether Pangolin cannot match a path, so that pic cannot close it.
+        has_vague_path: Whether a source may hide more requests than pic can close.
     """
 
     host: str
     resolver: Resolver
     notices: NoticeLog
     can_close: bool = True
+    live: Sequence[Backend] = ()
     routes: list[Route] = field(default_factory=list)
     broken: list[tuple[Ingress, Problem]] = field(default_factory=list)
     written: list[WrittenPath] = field(default_factory=list)
     closed: list[tuple[WrittenPath, Reason | None]] = field(default_factory=list)
     has_unreadable_path: bool = False
+    has_vague_path: bool = False
     _taken: dict[tuple[str | None, str | None], Ingress] = field(default_factory=dict)
     _expressions: dict[str, int] = field(default_factory=dict)
     _first_claims: dict[tuple[str, str], Claim] = field(default_factory=dict)
@@ -96,20 +110,25 @@ class Routes:
             self.add_paths(claim)
         for claim in claims:
             self.add_default_backend(claim)
-        if self.closed and not (self.routes or self.broken):
+        for claim in claims:
+            for path in claim.paths:
+                if path.is_conditional:
+                    self._add_path(path, claim)
+        if claims and not (self.routes or self.broken):
             message = (
                 f"each path of {self.host} is closed. Give one a backend, or delete the source"
             )
             self.record_broken_path(claims[0].ingress, Reason.NO_PATHS, message)
 
     def add_paths(self, claim: Claim) -> None:
-        """Add each path of a claim, unless it equals an earlier path."""
+        """Add each path of a claim without a condition, unless it equals an earlier path."""
         # An HTTPRoute claims a host once for each Gateway. Only its first claim reports repeats.
         if claim.ingress.route:
             self._first_claims.setdefault(claim.ingress.key, claim)
         for path in claim.paths:
-            self._add_path(path, claim)
-        if not claim.paths and claim.ingress.default_backend is None:
+            if not path.is_conditional:
+                self._add_path(path, claim)
+        if not (claim.paths or claim.ingress.default_backend or claim.ingress.route):
             message = (
                 f"{self.host} has no paths and no default backend. Add a path or a default backend"
             )
@@ -148,9 +167,17 @@ class Routes:
         is_each_closed = self.can_close and not self.has_unreadable_path
         return not is_each_closed and any(ingress.route for ingress, _ in self.broken)
 
+    @property
+    def closes_all_it_should(self) -> bool:
+        """Whether no request for a path with a mistake would reach the backend of another one."""
+        has_open_path = not self.can_close and any(path.closed.path for path, _ in self.closed)
+        return not (self.has_unreadable_path or self.has_vague_path or has_open_path)
+
     def _add_path(self, path: IngressPath, claim: Claim) -> None:
         """Add one path of a claim, or report why it is unusable or repeated."""
         written = paths.describe_path(path)
+        if path.obstacle:
+            self.notices.add(claim.ingress, path.obstacle)
         try:
             match = self._translate_path(path, claim)
         except paths.UnusablePathError as error:
@@ -163,6 +190,12 @@ class Routes:
         if problem := _find_syntax_problem(syntax, path, self.host):
             self.notices.add(claim.ingress, problem)
         key = (match.match, match.path)
+        if path.is_conditional and (key in self._taken or self._is_left_to_others(match)):
+            # Its other requests have a backend. A canary loses nothing if all go there.
+            if path.backend is None and path.obstacle:
+                self.broken.append((claim.ingress, path.obstacle))
+                self.has_vague_path = True
+            return
         if key in self._taken:
             self._report_repeated(path, match, claim, self._taken[key])
             return
@@ -170,6 +203,16 @@ class Routes:
         # its path to another Ingress.
         self._taken[key] = claim.ingress
         self._add_routes(path, match, written, claim)
+        is_closed = bool(self.closed) and self.closed[-1][0] is self.written[-1]
+        # Another controller reads more than its literal text into such a path.
+        if is_closed and self.closed[-1][1] and syntax is PathSyntax.PATTERN:
+            self.has_vague_path = True
+
+    def _is_left_to_others(self, match: PangolinMatch) -> bool:
+        """Say whether the live host leaves a path to the backends of its other paths."""
+        (closed,) = paths.with_servable_paths([_make_closed_backend(match)])
+        key = paths.make_path_key(closed)
+        return bool(self.live) and all(paths.make_path_key(backend) != key for backend in self.live)
 
     def _translate_path(self, path: IngressPath, claim: Claim) -> PangolinMatch:
         """Return how Pangolin should match requests against a path."""
@@ -218,60 +261,66 @@ class Routes:
     ) -> None:
         """Add a route for each backend of a path, or close the path.
 
-        `where` names the path in messages. Only a rule of an HTTPRoute has several backends.
+        `where` names the path in messages. Only a rule of an HTTPRoute has several backends. If
+        some of those are unusable, the others serve.
         """
+        this_path = WrittenPath(path, claim, _make_closed_backend(match))
+        is_ordered = claim.waits_closed or (claim.ingress.route and path.backend is None)
+        found: list[Route] = []
+        mistakes: list[Problem] = []
+        if not is_ordered:
+            # The warnings about a waiting path come once its first mistake is corrected.
+            resolving = replace(self, notices=NoticeLog()) if this_path.obstacle else self
+            found, mistakes = resolving._resolve_path(path, match, where, claim)  # noqa: SLF001
+        this_path = this_path._replace(named=tuple(route.backend for route in found))
+        self.written.append(this_path)
+        if obstacle := this_path.obstacle:
+            self.closed.append((this_path, obstacle.reason))
+            self.broken.append((claim.ingress, obstacle))
+        elif is_ordered:
+            self._close_path(this_path, None if self.can_close else _make_no_backend_problem(where))
+        elif found:
+            self.routes += found
+            for mistake in mistakes:
+                self.report(claim.ingress, mistake.reason, mistake.message)
+        else:
+            advice = self._advise_on_hidden_path(match, mistakes[0].reason)
+            self._close_path(this_path, replace(mistakes[0], message=mistakes[0].message + advice))
+
+    def _resolve_path(
+        self, path: IngressPath, match: PangolinMatch, where: str, claim: Claim
+    ) -> tuple[list[Route], list[Problem]]:
+        """Return a route for each usable backend of a path, and the mistakes of the others."""
         options = claim.options
         namespace = claim.ingress.namespace
-        backends = (path.backend, *path.others)
-        closed = Backend(*CLOSED_ADDRESS, "http", match.path, match.match, match.priority)
-        this_path = WrittenPath(path, claim, closed)
-        self.written.append(this_path)
-        if claim.waits_closed or (claim.ingress.route and path.backend is None):
-            self._close_path(this_path, None if self.can_close else _make_no_backend_problem(where))
-            return
-        try:
-            resolved = [
-                self.resolver.resolve(written, namespace, options.scheme) for written in backends
-            ]
-            self.resolver.check_probes(backends, namespace, options.health)
-        except BackendError as error:
-            reason = error.problem.reason
-            advice = self._advise_on_hidden_path(match, reason)
-            self._close_path(this_path, Problem(reason, f"{where}: {error}{advice}"))
-            return
+        resolved, mistakes = {}, []
+        for written in (path.backend, *path.others):
+            try:
+                resolution = self.resolver.resolve(written, namespace, options.scheme)
+                self.resolver.check_probes([written], namespace, options.health)
+            except BackendError as error:
+                mistakes.append(Problem(error.problem.reason, f"{where}: {error}"))
+            else:
+                resolved[written] = resolution
         rewrite = path.rewrite or options.rewrite
-        if rewrite and (why := paths.describe_rewrite_obstacle(match)):
-            self._close_path(this_path, Problem(Reason.INVALID_PATH, f"{where} {why}"))
-            return
-        doubts = [*self.resolver.describe_closed_check_ports(backends, namespace, options.health)]
+        why = paths.describe_rewrite_obstacle(match) if rewrite else ""
+        if why or not resolved:
+            return [], mistakes or [Problem(Reason.INVALID_PATH, f"{where} {why}")]
+        doubts = [
+            *self.resolver.describe_closed_check_ports([*resolved], namespace, options.health)
+        ]
         if rewrite:
             doubts += [f"{where} {text}" for text in rewrite_doubts.describe_doubts(rewrite, match)]
         self.notices.add(
             claim.ingress, *(Problem(Reason.TARGET_CANNOT, doubt, self.host) for doubt in doubts)
         )
-        for written, resolution in zip(backends, resolved, strict=True):
+        for written, resolution in resolved.items():
             self._report_foreign(claim.ingress, written, resolution, is_rewritten=bool(rewrite))
-            backend, remark, origin, _ = resolution
-            if remark:
+            if remark := resolution.remark:
                 located = replace(remark, message=f"{where}: {remark.message}", host=self.host)
                 self.notices.add(claim.ingress, located)
-            health_check = options.health
-            # pic reads a live health check on the backend's own port as having no port. Plan it the
-            # same way, so that the two compare equal.
-            if health_check and health_check.port == backend.port:
-                health_check = replace(health_check, port=None)
-            planned = Backend(
-                backend.ip,
-                backend.port,
-                backend.method,
-                match.path,
-                match.match,
-                match.priority,
-                health=health_check,
-            )
-            planned = paths.with_rewrite(planned, match, rewrite)
-            scheme_origin = _describe_proxy_scheme_origin(claim.ingress) or origin
-            self.routes.append(Route(planned, match, claim.ingress, where, scheme_origin))
+        found = [_make_route(each, match, where, claim, rewrite) for each in resolved.values()]
+        return found, mistakes
 
     def _advise_on_hidden_path(self, match: PangolinMatch, reason: Reason) -> str:
         """Return advice for a folder that a chart may hide behind a missing Service; else ""."""
@@ -323,6 +372,33 @@ class Routes:
         self.notices.add(source, problem)
 
 
+def _make_route(
+    resolved: Resolved, match: PangolinMatch, where: str, claim: Claim, rewrite: Rewrite | None
+) -> Route:
+    backend, options = resolved.backend, claim.options
+    health_check = options.health
+    # pic reads a live health check on the backend's own port as having no port. Plan it the same
+    # way, so that the two compare equal.
+    if health_check and health_check.port == backend.port:
+        health_check = replace(health_check, port=None)
+    planned = Backend(
+        backend.ip,
+        backend.port,
+        backend.method,
+        match.path,
+        match.match,
+        match.priority,
+        health=health_check,
+    )
+    planned = paths.with_rewrite(planned, match, rewrite)
+    origin = _describe_proxy_scheme_origin(claim.ingress) or resolved.scheme_origin
+    return Route(planned, match, claim.ingress, where, origin, options.has_invalid_check)
+
+
+def _make_closed_backend(match: PangolinMatch) -> Backend:
+    return Backend(*CLOSED_ADDRESS, "http", match.path, match.match, match.priority)
+
+
 def _make_no_backend_problem(where: str) -> Problem:
     message = (
         f"{where} has no backend, and the Pangolin operator cannot close a path."
@@ -364,12 +440,15 @@ def _advise_on_pattern(path: str) -> str:
     )
 
 
-def build_backends(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
+def build_backends(
+    routes: Routes, *, by_path: bool, staying: Sequence[Backend] = ()
+) -> tuple[Backend, ...]:
     """Return a host's backends, sorted, and warn of paths that Pangolin may not serve as asked.
 
     Args:
         routes: The routes of a host.
         by_path: Whether Pangolin is known to route by path, which an operator may ignore.
+        staying: The live backends that stay for waiting paths, which are then not closed.
     """
     backends = [route.backend for route in routes.routes]
     _report_ties(routes)
@@ -378,10 +457,22 @@ def build_backends(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
         # No other path could get the requests of the root, so it needs no backend to be closed.
         backends += (written.closed for written, _ in routes.closed if written.closed.path)
         # Rewrite the paths into equivalent ones that Pangolin can match and tell apart.
-        backends = paths.with_servable_paths(backends)
+        backends = paths.with_servable_paths([*backends, *staying])[: len(backends)]
+        backends = _with_staying_backends(backends, staying) if staying else backends
     else:
         _report_collisions(routes)
     return tuple(sorted(backends, key=rank_backend))
+
+
+def _with_staying_backends(planned: Sequence[Backend], staying: Sequence[Backend]) -> list[Backend]:
+    """Return the planned backends, with staying ones in place of those that close their paths."""
+    by_key = paths.index_serving_backends(staying)
+    backends = []
+    for backend in planned:
+        live = by_key.pop(paths.make_path_key(backend), ()) if backend.is_closed else ()
+        # The priority of a route's expression depends on the other ones.
+        backends += [replace(old, priority=backend.priority) for old in live] or [backend]
+    return [*backends, *chain(*by_key.values())]
 
 
 def _report_tcp_checks(routes: Routes) -> None:

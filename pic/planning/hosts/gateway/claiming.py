@@ -13,15 +13,13 @@ from typing import NamedTuple
 
 from pic.core import wording
 from pic.model import names
-from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.gateways import is_granted
-from pic.model.ingress import HttpRoute, Ingress, Key, Owner, Rule
+from pic.model.ingress import HttpRoute, Ingress, IngressPath, Key, Owner, Rule
 from pic.model.notices import Ignored, Notice, Problem, Reason, Stop
-from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import RefusedClaim
 from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
-from pic.planning.hosts.gateway import direct
+from pic.planning.hosts.gateway import direct, redirects
 from pic.planning.hosts.gateway.attachment import (
     AttachedListener,
     Attachment,
@@ -105,6 +103,7 @@ class RouteClaims:
             )
             for source in (gateway.source for gateway in snapshot.gateways)
         }
+        self._routes: dict[Key, _Route] = {}
         self._by_host: dict[str, list[tuple[Ingress, Attachment]]] = defaultdict(list)
         # Many routes may share a host, so these results for a host are computed only once.
         self._split_routes_error = cache(self._find_split_routes_error)
@@ -120,6 +119,7 @@ class RouteClaims:
         for gateway in self._parents.assumed:
             self._notices.put(Notice(Reason.NOT_IN_FILES, gateway, _GATEWAY_ASSUMED_MESSAGE))
         for route in routes:
+            self._routes[route.source.key] = route
             for attachment in route.attached:
                 self._by_host[attachment.host].append((route.source, attachment))
         # Each step needs the claims that the step before has found for all routes.
@@ -177,8 +177,12 @@ class RouteClaims:
         """
         by_gateway: dict[Key, dict[str, list[Attachment]]] = {}
         for attachment in route.attached:
-            by_host = by_gateway.setdefault(attachment.listener.gateway.source.key, {})
-            by_host.setdefault(attachment.host, []).append(attachment)
+            is_direct = attachment.listener.entry.target is GatewayDestination.ROUTES
+            if not (is_direct and self._only_upgrades(route, attachment.host)):
+                by_host = by_gateway.setdefault(attachment.listener.gateway.source.key, {})
+                by_host.setdefault(attachment.host, []).append(attachment)
+        if route.attached and not by_gateway:
+            self._reader.ignored[route.source.key] = _ONLY_REDIRECTS
         for _, by_host in sorted(by_gateway.items()):
             # Any listener will do, since all have the same Gateway. `listener.entry` has the
             # settings of that Gateway from `pic:gateways`.
@@ -186,13 +190,43 @@ class RouteClaims:
             selected = self._convert_to_ingress(route, listener, by_host)
             if selected.options.enabled is Switch.OFF:
                 self._reader.ignored[route.source.key] = DISABLED
-            elif listener.entry.target is GatewayDestination.GATEWAY:
-                for host, attached in by_host.items():
-                    yield from self._claim_through_gateway(
-                        selected, host, [attachment.listener for attachment in attached]
-                    )
             else:
-                yield from map(self._with_unread_policy_error, self._claim_hosts(selected))
+                yield from self._claim_at_gateway(selected, listener, by_host)
+
+    def _claim_at_gateway(
+        self, selected: Selected, listener: AttachedListener, by_host: ByHost
+    ) -> Iterator[Claim]:
+        if listener.entry.target is GatewayDestination.ROUTES:
+            yield from map(self._with_unread_policy_error, self._claim_hosts(selected))
+            return
+        for host, attached in by_host.items():
+            listeners = [attachment.listener for attachment in attached]
+            yield from self._claim_through_gateway(selected, host, listeners)
+
+    def _only_upgrades(self, route: _Route, host: str) -> bool:
+        """Say whether a route only redirects from HTTP to what other routes serve at a host."""
+        count = sum(len(rule.paths) for rule in route.spec.rules)
+        return len(self._find_upgraded_paths(route, host)) == count
+
+    def _find_upgraded_paths(self, route: _Route, host: str) -> list[IngressPath]:
+        return redirects.find_upgraded_paths(route.spec, route.attached, host, self._by_host[host])
+
+    def _list_direct_paths(self, route: _Route, host: str) -> Iterator[IngressPath]:
+        """Yield the paths that Pangolin has to serve or to close for a route at a host."""
+        upgraded = {path.where for path in self._find_upgraded_paths(route, host)}
+        for rule in route.spec.rules:
+            for path in rule.paths:
+                if path.where in upgraded or redirects.is_harmless(path, rule.redirect, host):
+                    message = (
+                        f"Pangolin does not support the RequestRedirect of {rule.where}. It hides"
+                        " nothing, so pic leaves it out"
+                    )
+                    self._notices.add(route.source, Problem(Reason.TARGET_CANNOT, message, host))
+                    continue
+                prepared = direct.prepare_path(route.source, rule, path, self._snapshot)
+                if prepared.obstacle:
+                    prepared = replace(prepared, obstacle=replace(prepared.obstacle, host=host))
+                yield prepared
 
     def _with_unread_policy_error(self, claim: Claim) -> Claim:
         """Return a claim, with an error if its new host may be protected in a way pic cannot see.
@@ -267,9 +301,11 @@ class RouteClaims:
         (source, options, inherited) = self._inherit_gateway_defaults(source, gateway.key)
         errors = {}
         if gateway_settings.target is GatewayDestination.ROUTES:
-            errors = dict(self._find_host_errors(route, by_host))
+            rules = [Rule(host, tuple(self._list_direct_paths(route, host))) for host in by_host]
+            source = replace(source, rules=tuple(rules))
+            errors = dict(self._find_host_errors(route, rules, by_host))
             options = direct.complete_route_options(
-                options, route.spec, gateway_settings, self._snapshot.schema
+                options, route.spec, gateway_settings, self._snapshot
             )
             listeners = (
                 attachment.listener for attached in by_host.values() for attachment in attached
@@ -311,19 +347,20 @@ class RouteClaims:
             self._notices.add(source, Problem(Reason.TARGET_CANNOT, message))
         return proxy_service.without_reserved_annotations(source.annotations)
 
-    def _find_host_errors(self, route: _Route, by_host: ByHost) -> Iterator[tuple[str, Problem]]:
+    def _find_host_errors(
+        self, route: _Route, rules: Iterable[Rule], by_host: ByHost
+    ) -> Iterator[tuple[str, Problem]]:
         """Yield each host of a route that `target: routes` cannot expose now, with the reason.
 
         The reason is the first of these: Pangolin cannot apply the route's rules, the Gateway does
         not serve the host yet, or the host's routes are spread over several ports.
         """
-        namespace = route.source.namespace
-        rule_error = direct.find_route_problem(route.spec, namespace, self._snapshot)
-        for host, attached in by_host.items():
+        for rule in rules:
+            host = rule.host
             if (
-                problem := rule_error
-                or _find_reason_to_wait(attached)
-                or self._split_routes_error(host, namespace)
+                problem := direct.find_route_problem(route.spec, rule.paths, self._snapshot.schema)
+                or _find_reason_to_wait(by_host[host])
+                or self._split_routes_error(host, route.source.namespace)
             ):
                 yield host, replace(problem, host=host)
 
@@ -336,7 +373,9 @@ class RouteClaims:
         # The names of the routes at each port of each Gateway.
         by_port: dict[str, set[str]] = defaultdict(set)
         for source, (_, listener, _) in self._by_host[host]:
-            if source.namespace == namespace:
+            if source.namespace == namespace and not self._only_upgrades(
+                self._routes[source.key], host
+            ):
                 by_port[f"{listener.gateway.source.about}:{listener.spec.port}"].add(source.name)
         all_routes = set[str]().union(*by_port.values())
         if all_routes in by_port.values():
@@ -584,10 +623,10 @@ def require_whole_hosts(
     snapshot: Snapshot,
     notices: NoticeLog,
 ) -> Iterator[ClaimedHost]:
-    """Yield each host, with an error on all its claims if pic cannot expose one of its rules.
+    """Yield each host, with an error on all its claims if one of its routes has an error.
 
-    If pic left out only that rule, a more general rule would get its requests, and a protected path
-    could become public. It is also an error if the rules of a host set different headers.
+    If pic left out only that route, a more general one would get its requests, and a protected path
+    could become public.
 
     Args:
         claimed_hosts: Who gets each host.
@@ -606,8 +645,7 @@ def require_whole_hosts(
             for claim in with_errors.get(claimed.host, ())
             if _may_fail_host(claim, home, snapshot)
         ]
-        problem = _make_waiting_problem(failed) if failed else _find_header_conflict(claimed)
-        yield claimed.with_error(problem, notices) if problem else claimed
+        yield claimed.with_error(_make_waiting_problem(failed), notices) if failed else claimed
 
 
 def _may_fail_host(claim: Claim, home: str, snapshot: Snapshot) -> bool:
@@ -620,7 +658,7 @@ def _may_fail_host(claim: Claim, home: str, snapshot: Snapshot) -> bool:
     backends = direct.list_service_backends(source.route) if source.route else ()
     return source.home == home or any(
         backend.namespace == home and is_granted(backend, source.namespace, snapshot.grants)
-        for _, backend in backends
+        for backend in backends
     )
 
 
@@ -634,36 +672,3 @@ def _make_waiting_problem(claims: Sequence[Claim]) -> Problem:
         for claim in sorted(claims, key=lambda claim: claim.ingress.age)
         if claim.error
     )
-
-
-def _find_header_conflict(claimed: ClaimedHost) -> Problem | None:
-    """Return a problem if rules set different headers: Pangolin sets them for a whole host."""
-    # A host behind a Gateway does not count, because the Gateway sets the headers itself.
-    routes = (claim.ingress.route for claim in claimed.claims if not claim.ingress.gateway)
-    filtered = (rule for route in routes if route for rule in route.rules if rule.filters)
-    # `host_access` has the headers that a rule sets, and equals `NO_ACCESS` if it sets none.
-    if all(rule.host_access == NO_ACCESS for rule in filtered):
-        return None
-    place_by_headers = {
-        headers: place for claim in claimed.claims for headers, place in _list_rule_headers(claim)
-    }
-    if len(place_by_headers) == 1:
-        return None
-    first, second, *_ = place_by_headers.values()
-    what = f"{first} and {second} set different headers, but Pangolin sets them for a whole host"
-    return direct.make_unsupported_problem(what, "give all rules the same headers")
-
-
-def _list_rule_headers(claim: Claim) -> Iterator[tuple[object, str]]:
-    """Yield the headers that each rule of a claim sets, with the rule's place for a message.
-
-    The headers come as an `Access` value, which is only compared. An Ingress has no filters, so it
-    yields one value with the Host header that its annotation sets.
-    """
-    source = claim.ingress
-    if source.route is None:
-        host = claim.options.access.pass_through.get(HOST_HEADER)
-        yield Access(pass_through=OptionValues({HOST_HEADER: host})), source.about.title
-        return
-    for rule in source.route.rules:
-        yield rule.host_access, f"{rule.where}.filters of {source.about.title}"

@@ -1,14 +1,22 @@
 """Checks whether Pangolin can apply the rules of an HTTPRoute itself, for `target: routes`."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from pic.core import wording
 from pic.core.text import format_first_names
 from pic.model.access_control.access import NO_ACCESS
 from pic.model.gateways import is_granted
-from pic.model.ingress import UNLISTED, HttpRoute, PathType, ServiceBackend
+from pic.model.ingress import (
+    UNLISTED,
+    HttpRoute,
+    Ingress,
+    IngressPath,
+    PathType,
+    RouteRule,
+    ServiceBackend,
+)
 from pic.model.notices import Problem, Reason
 from pic.model.operators import Schema
 from pic.model.snapshot import Snapshot
@@ -40,54 +48,93 @@ _MOST_SHOWN = 80
 _MOST_HEADERS = 10
 
 
-def find_route_problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
-    """Return the first reason why Pangolin cannot apply all rules of a route; None if it can."""
+def find_route_problem(
+    route: HttpRoute, paths: Iterable[IngressPath], schema: Schema
+) -> Problem | None:
+    """Return why a route stops its whole host; None if at most some of its `paths` have to wait."""
     # `mistakes` are the errors that the API server would refuse, each as a reason and a message.
     if mistakes := [mistake for rule in route.rules for mistake in rule.mistakes]:
         return Problem(*mistakes[0])
-    if fields := [field for rule in route.rules for field in rule.unsupported]:
+    # An operator cannot close a path, so a more general rule would get its requests.
+    obstacles = () if schema.routes_by_path else (path.obstacle for path in paths)
+    return next(filter(None, obstacles), None)
+
+
+def _find_path_obstacle(
+    route: Ingress, rule: RouteRule, path: IngressPath, snapshot: Snapshot
+) -> Problem | None:
+    """Return the first reason why Pangolin cannot apply a rule to one of its paths; else None."""
+    if fields := _list_unsupported_fields(rule, path):
         return make_unsupported_problem(
             f"Pangolin does not support {format_first_names(fields, _MOST_FIELDS)}"
         )
-    if beyond_operator := _list_fields_beyond_operator(route, snapshot.schema):
+    if beyond_operator := _list_fields_beyond_operator(rule, path, snapshot.schema):
         what = (
             "the Pangolin operator does not support"
             f" {format_first_names(beyond_operator, _MOST_FIELDS)}"
         )
         return make_unsupported_problem(what, wording.advise_api())
-    # Refuse the route only if Pangolin is known to lack the feature. An offline review has not
-    # asked Pangolin, and must still show the host.
-    lacks_response_headers = (
-        snapshot.published is not None and snapshot.published.response_headers is False
-    )
-    if lacks_response_headers and (
-        places := [rule.where for rule in route.rules if rule.response_headers]
-    ):
+    # An offline review has not asked Pangolin, and must still show the path.
+    published = snapshot.published
+    if rule.response_headers and published is not None and published.response_headers is False:
         what = (
-            "this version of Pangolin does not support the ResponseHeaderModifier of"
-            f" {format_first_names(places, _MOST_FIELDS)}"
+            f"this version of Pangolin does not support the ResponseHeaderModifier of {rule.where}"
         )
         return make_unsupported_problem(what, "upgrade Pangolin to 1.24 or later")
-    return _find_backend_problem(route, namespace, snapshot)
+    return _find_backend_problem(route, rule, snapshot)
 
 
-def _find_backend_problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
+def _list_unsupported_fields(rule: RouteRule, path: IngressPath) -> list[str]:
+    """Return the unsupported fields of a rule, without those of its other matches."""
+    return [
+        field
+        for field in rule.unsupported
+        if field.startswith(f"{path.where}.") or not field.startswith(f"{rule.where}.matches[")
+    ]
+
+
+def prepare_path(
+    route: Ingress, rule: RouteRule, path: IngressPath, snapshot: Snapshot
+) -> IngressPath:
+    """Return a path of a rule, with the obstacle for which it has to wait, if there is one."""
+    obstacle = _find_path_obstacle(route, rule, path, snapshot)
+    if obstacle is None:
+        return path
+    # A filter may keep the requests of a condition from the backend, so that rule is no canary.
+    filters = f"{rule.where}.filters["
+    if path.is_conditional and any(field.startswith(filters) for field in rule.unsupported):
+        path = replace(path, backend=None, others=())
+    return replace(path, obstacle=obstacle)
+
+
+def _find_backend_problem(route: Ingress, rule: RouteRule, snapshot: Snapshot) -> Problem | None:
     """Return a problem if a backend lacks a ReferenceGrant or has a BackendTLSPolicy; else None."""
-    for where, backend in list_service_backends(route):
-        if not is_granted(backend, namespace, snapshot.grants):
+    backends = list(_list_rule_backends(rule))
+    for backend in backends:
+        if not is_granted(backend, route.namespace, snapshot.grants):
             message = (
-                f"{where}.backendRefs: no ReferenceGrant in namespace {backend.namespace} lets"
-                f" HTTPRoutes of namespace {namespace} use Service {backend.service}"
+                f"{rule.where}.backendRefs: no ReferenceGrant in namespace {backend.namespace} lets"
+                f" HTTPRoutes of namespace {route.namespace} use Service {backend.service}"
             )
             return Problem(Reason.REF_NOT_PERMITTED, message)
-    if route.tls_policies:
+    if backends and route.route and (policies := route.route.tls_policies):
         message = (
             "pic cannot make Pangolin verify the certificate of a backend,"
-            f" as required by {format_first_names(route.tls_policies, _MOST_FIELDS)}."
+            f" as required by {format_first_names(policies, _MOST_FIELDS)}."
             f" To fix this, {_describe_proxy_remedy()}"
         )
         return Problem(Reason.ROUTE_UNSUPPORTED, message)
     return None
+
+
+def list_header_rules(route: HttpRoute) -> list[RouteRule]:
+    """Return the rules that may serve requests, and whose filters Pangolin can apply."""
+    return [
+        rule
+        for rule in route.rules
+        if any(path.backend and not path.is_conditional for path in rule.paths)
+        and not any(field.startswith(f"{rule.where}.filters[") for field in rule.unsupported)
+    ]
 
 
 def find_unread_policy_problem(snapshot: Snapshot) -> Problem | None:
@@ -114,23 +161,26 @@ def make_unsupported_problem(what: str, remedy: str = "change the route") -> Pro
 
 
 def complete_route_options(
-    annotated: IngressOptions, route: HttpRoute, gateway_settings: GatewayEntry, schema: Schema
+    annotated: IngressOptions, route: HttpRoute, gateway_settings: GatewayEntry, snapshot: Snapshot
 ) -> IngressOptions:
     """Return a route's options, with its Gateway's scheme and the headers that its rules set.
 
     `annotated` has the options of the route's annotations, and its scheme wins over the Gateway's.
-    Only the Integration API (`schema.access`) can set headers. The result has warnings about
+    Only the Integration API can set headers. The result has warnings about
     variables in headers, and about fields that Pangolin ignores.
     """
     result = annotated
-    first_rule = route.rules[0]
+    first_rule = next(iter(list_header_rules(route)), None)
     problems = list(annotated.problems)
     if gateway_settings.scheme and not result.scheme:
         result = replace(result, scheme=gateway_settings.scheme.value)
     # Pangolin sets headers for a whole host, so the first rule's headers (`host_access`) stand for
-    # all. `claiming.require_whole_hosts` checks that the other rules agree.
-    if schema.access and first_rule.filters and first_rule.host_access != NO_ACCESS:
-        result = replace(result, access=first_rule.host_access.with_defaults(result.access))
+    # all. `host_settings` checks that the other rules agree.
+    headers = first_rule.host_access if first_rule and first_rule.filters else NO_ACCESS
+    if snapshot.published and snapshot.published.response_headers is False:
+        headers = replace(headers, response_headers=None)
+    if snapshot.schema.access and headers != NO_ACCESS:
+        result = replace(result, access=headers.with_defaults(result.access))
         problems += _check_header_variables(route)
     if fields := [field for rule in route.rules for field in rule.ignored]:
         message = (
@@ -163,30 +213,28 @@ def _check_header_variables(route: HttpRoute) -> Iterator[Problem]:
         yield Problem(Reason.TARGET_CANNOT, message)
 
 
-def list_service_backends(route: HttpRoute) -> Iterator[tuple[str, ServiceBackend]]:
-    """Yield each Service backend of a route, after the field path of its rule."""
+def list_service_backends(route: HttpRoute) -> Iterator[ServiceBackend]:
+    """Yield each Service backend of a route."""
     for rule in route.rules:
-        # All paths of a rule have the same backends. `others` has those after the first.
-        for backend in (rule.paths[0].backend, *rule.paths[0].others):
-            if isinstance(backend, ServiceBackend):
-                yield rule.where, backend
+        yield from _list_rule_backends(rule)
 
 
-def _list_fields_beyond_operator(route: HttpRoute, schema: Schema) -> list[str]:
-    """Return the fields of a route that the Pangolin operator's CRD cannot express.
+def _list_rule_backends(rule: RouteRule) -> Iterator[ServiceBackend]:
+    # All paths of a rule have the same backends. `others` has those after the first.
+    backends = (rule.paths[0].backend, *rule.paths[0].others)
+    return (backend for backend in backends if isinstance(backend, ServiceBackend))
+
+
+def _list_fields_beyond_operator(rule: RouteRule, path: IngressPath, schema: Schema) -> list[str]:
+    """Return the fields of a rule that the Pangolin operator's CRD cannot express.
 
     The operator supports no filter of an HTTPRoute. If its CRD has one backend for each host
     (`single_target`), it also supports only the prefix `/` with a single backend. The Integration
     API (`schema.access`) has neither limit.
     """
-    fields = [] if schema.access else [field for rule in route.rules for field in rule.filters]
-    if schema.single_target:
-        fields += (
-            f"{path.where} (its CRD has one target for a whole host)"
-            for rule in route.rules
-            for path in rule.paths
-            if (path.path, path.kind, path.others) != ("/", PathType.PREFIX, ())
-        )
+    fields = [] if schema.access else list(rule.filters)
+    if schema.single_target and (path.path, path.kind, path.others) != ("/", PathType.PREFIX, ()):
+        fields.append(f"{path.where} (its CRD has one target for a whole host)")
     return fields
 
 

@@ -19,6 +19,7 @@ from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.assignment import RouteAssignment, ServedBy, is_own_route
 from pic.planning.hosts.proxies.index import Proxy, ProxyIndex
 from pic.planning.hosts.proxies.routes import (
+    EVERY_HOST,
     EVERY_PATH,
     ProxyRoute,
     ProxyRoutes,
@@ -328,9 +329,11 @@ class VirtualHosts:
         """Return the routes that can get a request for a host.
 
         If one route of the host takes every path, the routes that always lose to it, such as
-        wildcard routes, get none, and neither do the default backends.
+        wildcard routes, get none, and neither do the default backends. Nor does a route without the
+        host's name, if routes with that name have all its paths.
         """
         routes = self._routes.find_routes(host)
+        routes = [route for route in routes if not self._is_shadowed(route, routes, host, proxy)]
         catch_alls = [
             route for route in routes if route.host == host and self._takes_every_path(route, proxy)
         ]
@@ -370,8 +373,43 @@ class VirtualHosts:
             *(route for group in alike.values() for route in _shorten_default_backends(group)),
         ]
 
+    def _is_shadowed(
+        self, route: ProxyRoute, routes: Sequence[ProxyRoute], host: str, proxy: Proxy
+    ) -> bool:
+        """Say whether a route loses each request to one with the same path and the host's name."""
+        if route.host == host or route.source is None or _has_expressions(route):
+            return False
+        # Traefik prefers the longer rule, and that of a wildcard is longer than that of a host.
+        is_traefik = self._assignment.may_be_traefik(proxy)
+        if is_traefik and (route.host != EVERY_HOST or _has_priority(route)):
+            return False
+        if not (is_traefik or self._is_fallback(route, host, proxy, priority=0)):
+            return False
+        taken = {
+            match
+            for other in routes
+            if (other.host, other.software, other.listener)
+            == (host, route.software, route.listener)
+            and other.source
+            and not (other.is_bare or _has_priority(other))
+            and self._is_sure(other, proxy)
+            for match in other.rule.paths
+            if not match.conditional
+        }
+        return bool(route.rule.paths) and taken.issuperset(route.rule.paths)
+
     def _takes_every_path(self, route: ProxyRoute, proxy: Proxy) -> bool:
         """Say whether a proxy surely serves a route, and the route matches every request."""
+        # A `conditional` path needs more than the path to match, such as a header.
+        return self._is_sure(route, proxy) and any(
+            match.path == "/"
+            and not match.conditional
+            and match.kind in (MatchKind.PREFIX, MatchKind.ELEMENTS)
+            for match in route.rule.paths
+        )
+
+    def _is_sure(self, route: ProxyRoute, proxy: Proxy) -> bool:
+        """Say whether a proxy surely serves a route at its paths as they are written."""
         if (
             not is_own_route(route, proxy)
             or self._served_by(route, proxy) is not ServedBy.THIS_PROXY
@@ -384,15 +422,7 @@ class VirtualHosts:
         # A canary or an ACME solver does not get all requests.
         if route.source and selection.find_reason_to_ignore(route.source):
             return False
-        if route.software.name == TRAEFIK and _has_expressions(route):
-            return False
-        # A `conditional` path needs more than the path to match, such as a header.
-        return any(
-            match.path == "/"
-            and not match.conditional
-            and match.kind in (MatchKind.PREFIX, MatchKind.ELEMENTS)
-            for match in route.rule.paths
-        )
+        return not (route.software.name == TRAEFIK and _has_expressions(route))
 
     def _is_down(self, route: ProxyRoute, proxy: Proxy) -> bool:
         """Say whether a proxy may drop a route, because of an outage or a missing backend.

@@ -226,8 +226,9 @@ class PortMerger(Merger):
             self.notices.add(claim.ingress, Problem(Reason.HOST_CONFLICT, message, host))
         return claimed.with_refused_claims(losers, message)
 
-    def _resolve_routes(self, host: str, claims: Sequence[Claim]) -> Routes:
+    def _resolve_routes(self, claimed: ClaimedHost, claims: Sequence[Claim]) -> Routes:
         """Return the `Routes` of a port: one to the Service of its claim, or else the problem."""
+        host = claimed.host
         service = claims[0].ingress
         backend = claims[0].paths[0].backend
         resolver = replace(self.resolver, protocol=_get_protocol(claims[0]).upper())
