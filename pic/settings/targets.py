@@ -32,6 +32,7 @@ class Capabilities:
         base_domains: A base domain can be a host itself.
         named_sites: A tunnel is a site on the server, and no object in the cluster. So it may have
             any name, and a host may have several.
+        closed_paths: It can close one path of a host, and serve the others.
         secrets: It can put a password from a Secret in front of a host.
         ports: It exposes the TCP and UDP ports of Services.
         self_test: `pic doctor --self-test` can try it out.
@@ -44,6 +45,7 @@ class Capabilities:
     partial_writes: bool = False
     base_domains: bool = False
     named_sites: bool = False
+    closed_paths: bool = False
     secrets: bool = False
     ports: bool = False
     self_test: bool = False
@@ -63,6 +65,7 @@ CAPABILITIES: Mapping[str, Capabilities] = {
         partial_writes=True,
         base_domains=True,
         named_sites=True,
+        closed_paths=True,
         secrets=True,
         ports=True,
         self_test=True,

@@ -1,4 +1,4 @@
-what: A TCP check has neither path nor status.
+what: A TCP check has neither path nor status, and a new host gets no invalid check.
 area: annotations
 settings: {targets: [pangolin-api]}
 schema: api
@@ -85,6 +85,60 @@ plan:
           mode: tcp
       access:
         healthChecks: true
+  - host: b.example.net
+    namespace: shop
+    name: pic-shop-b-770d25e5
+    owners:
+    - namespace: shop
+      name: b
+    held: false
+    labels:
+      pic.ingress.k8s.io/name: b
+      pic.ingress.k8s.io/namespace: shop
+      pic.ingress.k8s.io/stack: pic.offline
+      pic.ingress.k8s.io/uid: uid-b
+    spec:
+      enabled: true
+      name: b.example.net
+      protocol: http
+      tunnelRef:
+        name: default
+      httpConfig:
+        domainName: example.net
+        subdomain: b
+        sso: false
+        blockAccess: false
+      targets:
+      - ip: web.shop.svc.cluster.local
+        port: 80
+        method: http
+  - host: c.example.net
+    namespace: shop
+    name: pic-shop-c-c0ea45a6
+    owners:
+    - namespace: shop
+      name: c
+    held: false
+    labels:
+      pic.ingress.k8s.io/name: c
+      pic.ingress.k8s.io/namespace: shop
+      pic.ingress.k8s.io/stack: pic.offline
+      pic.ingress.k8s.io/uid: uid-c
+    spec:
+      enabled: true
+      name: c.example.net
+      protocol: http
+      tunnelRef:
+        name: default
+      httpConfig:
+        domainName: example.net
+        subdomain: c
+        sso: false
+        blockAccess: false
+      targets:
+      - ip: web.shop.svc.cluster.local
+        port: 80
+        method: http
   records: []
   notices:
   - level: Warning

@@ -16,7 +16,7 @@ OFFICE = "allow cidr 10.0.0.0/8"
 VPN = "allow cidr 192.0.2.0/24"
 NOBODY_ELSE = "deny cidr 0.0.0.0/0, deny cidr ::/0"
 NO_REMOVALS = {"maxRemovals": 0, "maxRemovalRatio": 0}
-UNRELATED_MISTAKE = {"health_check_interval": "1m"}
+UNRELATED_MISTAKE = {"tunnel_name": ""}
 # The members have a client of Pangolin, so they also reach a private host.
 VISITORS = {
     "stranger": Visitor(),

@@ -103,7 +103,7 @@ def test_a_slip_in_one_of_two_ingresses_is_named(host):
         ("b.example.com", NO_SECRET),
         ("b.example.com", {"sso_users": "cy@example.com"}),
         ("b.example.com", {"tunnel_name": "nowhere"}),
-        ("b.example.com", {"health_check_interval": "1m"}),
+        ("b.example.com", {"backend_scheme": "htps"}),
         ("c.example.com", {}),
         ("*.example.com", {}),
         ("https://b.example.com", {}),

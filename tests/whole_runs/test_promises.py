@@ -45,7 +45,7 @@ def test_a_host_opens_to_more_visitors_only_with_an_approval(lab):
 
 def test_neither_a_hold_nor_a_mistake_delays_a_change_that_keeps_visitors_out(lab):
     lab.expose("a", sso_users="bob@example.com", sso_roles="Devs")
-    lab.expose("b", sso="true", health_check_interval="often")
+    lab.expose("b", sso="true", backend_scheme="htps")
 
     assert (lab.up().code, list_admitted_users(lab), lab.server.reach(B)) == (HELD, [], "login")
 

@@ -68,7 +68,7 @@ def test_a_rollback_works_for_each_kind_of_source(host, way):
         (TEAM | PRIVATE, [ROLE]),
         (TEAM | HOOK, [ROLE | UNRELATED_MISTAKE]),
         (TEAM | HOOK, [ROLE | {"sso_users": ""}]),
-        (TEAM | HOOK, [{}, TEAM | HOOK | UNRELATED_MISTAKE]),
+        (TEAM | HOOK, [{}, TEAM | HOOK | {"enabled": "ture"}]),
         (ROLE | HOOK, [{}, HOOK]),
         (ROLE | HOOK | {"require_login": "true"}, [{}]),
         (EVE | NO_ADMIN, [{"whitelist_emails": "joe@example.org"}]),

@@ -86,9 +86,9 @@ def test_conflicting_rules_fail_the_job(host):
 @slow
 def test_an_unrelated_error_does_not_hide_the_conflict(host):
     host.deploy(**OFFICE_ONLY)
-    host.apply_sibling(rules="allow path /admin/*", **UNRELATED_MISTAKE)
+    host.apply_sibling(rules="allow path /admin/*", enabled="ture")
 
-    assert_outage(host, host.run_job(), "refuse every visitor", "health-check-interval")
+    assert_outage(host, host.run_job(), "refuse every visitor", "enabled")
 
 
 @slow
@@ -177,11 +177,11 @@ def test_a_held_change_explains_a_block_even_beside_a_mistake(host):
 
 
 @slow
-def test_a_refused_host_passes_even_if_pangolin_has_lost_it(host):
+def test_a_refused_host_still_fails_if_pangolin_has_lost_it(host):
     edit_and_run_job(host, {}, TYPO)
     host.server.store.resources.pop(host.lab.ids[HOST])
 
-    assert (host.run_job().code, HOST in host.lab.ids) == (0, False)
+    assert (host.run_job().code, HOST in host.lab.ids) == (6, False)
 
 
 def test_a_mistake_that_blocks_nobody_passes(host):

@@ -29,7 +29,7 @@ def test_a_kept_host_that_still_opts_out_gets_no_default_login(host):
     host.lab.settings |= {"defaultLogin": True}
     host.deploy(sso="false")
 
-    host.deploy(sso="false", health_check_interval="1m")
+    host.deploy(sso="false", tunnel_name="")
 
     assert host.admits("stranger")
 

@@ -480,11 +480,10 @@ class Explainer:
         staying = paths.index_serving_backends(resource.spec.targets if resource else ())
         for written, _ in routing.closed if routing.can_close else ():
             closed = paths.with_servable_paths([written.closed])[0]
-            # A waiting path may have kept its backends.
-            backends = staying.get(paths.make_path_key(closed))
-            for backend in backends or ([written.closed] if closed.path else ()):
+            # A waiting path may have kept its backends, which the report shows as in force.
+            if closed.path and paths.make_path_key(closed) not in staying:
                 where = paths.describe_path(written.path)
-                yield PathFact(where, written.claim.ingress.about, backend=backend)
+                yield PathFact(where, written.claim.ingress.about, backend=written.closed)
         for ingress, problem in routing.broken:
             yield PathFact("", ingress.about, problem=problem.message)
 

@@ -606,8 +606,10 @@ class ClaimReader:
         """Return a claim with a mistake in its settings, which stops as little as it can."""
         source, options = claim.ingress, claim.options
         is_vague = "path-regex" in options.invalid and may_have_expression(claim.paths)
-        # A proxy serves all paths of a host whatever pic does, and an operator cannot close one.
-        can_close = self.settings.capabilities.direct and not (source.gateway or source.controller)
+        # A proxy serves all paths of a host, whatever pic does.
+        can_close = self.settings.capabilities.closed_paths and not (
+            source.gateway or source.controller
+        )
         if (
             can_close
             and claim.has_all_paths

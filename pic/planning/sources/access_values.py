@@ -40,7 +40,7 @@ _EMAIL = re.compile(
 # An identity provider may give a user an address that a whitelist would not take.
 _LIKE_EMAIL = re.compile(r"[^@#][^@]*@[^@.]+(\.[^@.]+)+")
 # Two addresses without a comma between them.
-_TWO_EMAILS = re.compile(r"@[^@.]+\.[^@]+@[^@.]+\.")
+_TWO_EMAILS = re.compile(r"@[^@.]+\.[^@#]+@[^@.]+\.")
 _SECRET = re.compile(HOST_PATTERN.replace("A-Z", ""))
 # ASCII without the space and the backtick, which would end the rule of the proxy.
 _PATH = re.compile(r"/[!-_a-~]*")

@@ -33,6 +33,7 @@ class HostUnderCheck:
         stop: Why planning keeps the host as it is.
         is_kept_down: Whether the plan blocks or removes the host, although its sources want it up.
         rule_conflict: Why the rules of its sources would together refuse everyone, if they would.
+        invalid_sso: The mistake of a source whose `sso` is neither true nor false.
         is_abandoned: Whether no source asks for the host, and pic expects none to arrive.
         is_closing: Whether the plan is the first to block the host in place of deleting it.
         is_unwanted_port: Whether it is a port that the plan lacks, because its Service asks for
@@ -49,6 +50,7 @@ class HostUnderCheck:
     stop: Stop = NO_STOP
     is_kept_down: bool = False
     rule_conflict: Problem | None = None
+    invalid_sso: Stop | None = None
     is_abandoned: bool = False
     is_closing: bool = False
     is_unwanted_port: bool = False
@@ -144,6 +146,7 @@ def list_hosts_to_check(
             stop=desired.obstacles.get(live.host, NO_STOP),
             is_kept_down=live.host in kept_down,
             rule_conflict=requested.rule_conflict if requested else None,
+            invalid_sso=desired.invalid_sso.get(live.host),
             is_abandoned=live.host not in asked_for and not memory.is_awaited(live.host),
             is_closing=live.host in closed and not entry.closed,
             is_unwanted_port=live.is_observed and is_closed_by_service and planned is None,

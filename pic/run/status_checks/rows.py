@@ -50,7 +50,7 @@ def build_checked_report(
             row = row.with_problems(
                 *_check_tunnel_exists(host, snapshot), *_check_against_plan(host, row)
             )
-            row = row.with_problems(*_check_unknown_members(host), *_check_slips(host, context))
+            row = row.with_problems(*_check_unknown_members(host), *_check_slips(host))
             by_key[row.key] = age.with_age(replace(row, owners=host.owners), host, snapshot.now)
     for row in uncontrolled.list_rows(context, reader) if by_plan else ():
         by_key[row.key] = by_key.get(row.key, row).with_problems(*row.problems)
@@ -152,12 +152,10 @@ def _check_unknown_members(host: HostUnderCheck) -> Iterator[HostProblem]:
         yield replace(make_remark(stop.message), repeats=stop)
 
 
-def _check_slips(host: HostUnderCheck, context: RunContext) -> Iterator[HostProblem]:
+def _check_slips(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield an error for mistyped roles or `sso`. That admits nobody new, so it is no risk."""
     stops = [notice.stop for notice in host.select_notices(Reason.MISTYPED_ROLES)]
-    if invalid_sso := context.log.desired.invalid_sso.get(host.live.host):
-        stops.append(invalid_sso)
-    for stop in dict.fromkeys(stops):
+    for stop in dict.fromkeys(filter(None, (*stops, host.invalid_sso))):
         yield HostProblem(
             Link.RESOURCE, ReadyState.ERROR, stop.message, reason=stop.reason, repeats=stop
         )

@@ -131,8 +131,8 @@ class ProxyRules:
         if bypassed := virtual_host.find_bypassed_lists(policy):
             case.run.notices.put(exposure.make_list_block_notice(virtual_host, bypassed, about))
             fate = _block_for_list(fate, policy)
-        elif case.name in case.run.desired.list_blocks and policy.blocked:
-            fate = fate if isinstance(fate, Blocked) else _block_for_list(fate, policy)
+        elif policy.blocked and _has_only_list_block(case, fate):
+            fate = _block_for_list(fate, policy)
         elif unapproved.blocks:
             reason = "A route has a filter that pic does not know"
             fate = make_block(case, fate.resource, policy, reason)
@@ -163,6 +163,13 @@ class ProxyRules:
         if not self._exposures.find_virtual_host(host.live):
             return resource
         return replace(resource, owners=host.live.sources, labels=host.live.labels)
+
+
+def _has_only_list_block(case: HostCase, fate: Declared) -> bool:
+    """Say whether planning has blocked a host for a list, and no other block lies beneath."""
+    if case.name not in case.run.desired.list_blocks or isinstance(fate, Blocked):
+        return False
+    return not (case.subject and case.subject.approved_without_imposed.blocked)
 
 
 def _block_for_list(fate: Declared, policy: AccessPolicy) -> Blocked:

@@ -60,7 +60,8 @@ def report_lost_host(case: HostCase, fate: Fate) -> Fate:
     entry = memory.register.hosts[name]
     cause = desired.obstacles.get(name, NO_STOP)
     sources = run.request.snapshot.index_sources()
-    source = next((sources[key] for key in claimants.keys if key in sources), None)
+    asking = (sources[key] for key in claimants.keys if key in sources)
+    source = next((source for source in asking if not source.going), None)
     # The resource of a conflict may be pic's former one, which someone has taken back.
     is_taken = claimants.home != entry.namespace or cause.reason is Reason.HOST_CONFLICT
     if source is None or is_taken or (entry.tenants and source.namespace not in entry.tenants):

@@ -634,18 +634,24 @@ def require_whole_hosts(
         snapshot: Has the ReferenceGrants.
         notices: Gets why a source waits for another one.
     """
-    with_errors: dict[str, list[Claim]] = defaultdict(list)
+    with_mistakes: dict[str, list[Claim]] = defaultdict(list)
     for claim in claims:
-        if claim.ingress.route and claim.error:
-            with_errors[claim.host].append(claim)
+        if claim.ingress.route and _find_mistake(claim):
+            with_mistakes[claim.host].append(claim)
     for claimed in claimed_hosts:
         home = claimed.claims[0].ingress.home
+        # pic closes a waiting path of the winning routes, but knows no path of a losing one.
         failed = [
             claim
-            for claim in with_errors.get(claimed.host, ())
-            if _may_fail_host(claim, home, snapshot)
+            for claim in with_mistakes.get(claimed.host, ())
+            if (claim.error or claim.ingress.home != home) and _may_fail_host(claim, home, snapshot)
         ]
         yield claimed.with_error(_make_waiting_problem(failed), notices) if failed else claimed
+
+
+def _find_mistake(claim: Claim) -> Problem | None:
+    obstacles = (path.obstacle for path in claim.paths)
+    return claim.error or claim.path_error or next(filter(None, obstacles), None)
 
 
 def _may_fail_host(claim: Claim, home: str, snapshot: Snapshot) -> bool:
@@ -663,12 +669,11 @@ def _may_fail_host(claim: Claim, home: str, snapshot: Snapshot) -> bool:
 
 
 def _make_waiting_problem(claims: Sequence[Claim]) -> Problem:
-    """Return the problem that makes a host wait for the oldest of these claims with an error."""
+    """Return the problem that makes a host wait for the oldest of these claims with a mistake."""
     return next(
         Problem(
-            claim.error.reason,
-            f"the host waits for {claim.ingress.about.title}: {claim.error.message}",
+            mistake.reason, f"the host waits for {claim.ingress.about.title}: {mistake.message}"
         )
         for claim in sorted(claims, key=lambda claim: claim.ingress.age)
-        if claim.error
+        if (mistake := _find_mistake(claim))
     )

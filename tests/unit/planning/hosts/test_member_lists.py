@@ -121,7 +121,7 @@ def test_a_role_from_the_dashboard_does_not_become_part_of_the_list(lab):
 def test_a_renamed_role_is_no_edit_of_a_kept_hosts_backends(lab):
     rename_role(lab)
 
-    deploy(lab, TEAM | {"health-check-interval": "1m"})
+    deploy(lab, TEAM | {"tunnel-name": ""})
 
     assert (lab.pic("status").code, list_members(lab)) == (0, {DEVS, OPS, ANN, BOB})
 

@@ -45,7 +45,6 @@ def test_a_late_password_is_a_missing_protection_only_in_place_of_sso(host):
         (ROLE | {"visibility": "private"}, LATE),
         (PASSWORD, {"pincode_secret_ref": "late"}),
         (PASSWORD, {"sso_roles": ""}),
-        (PASSWORD, {"sso": "ture"}),
         (WHITELIST, LATE),
     ],
     ids=str,

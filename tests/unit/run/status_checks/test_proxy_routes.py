@@ -59,7 +59,7 @@ def test_a_protection_on_the_owners_second_route_is_missing(host, of_host, of_ro
     [
         ({}, {}),
         ({}, {"enabled": "false"}),
-        ({}, {"health_check_interval": "1m"}),
+        ({}, {"tunnel_name": ""}),
         ({"sso_roles": "Ops"}, SSO),
         (PASSWORD, PASSWORD),
         (DENY, DENY),

@@ -163,4 +163,4 @@ def test_a_block_does_not_end_because_pic_may_no_longer_see_the_list(stack):
     stack.site.cluster.unlisted = {"IngressRoute"}
 
     assert (stack.up(), stack.up(), stack.route()) == (8, 8, BLOCKED)
-    assert says(stack.held(maxWeakened=0)["weakened"]["reason"], "may not list")
+    assert says(stack.held(maxWeakened=0)["shared"]["reason"], "may not list")

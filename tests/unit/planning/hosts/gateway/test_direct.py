@@ -74,9 +74,10 @@ def test_headers_are_set_and_removed_in_both_directions() -> None:
 
 @pytest.mark.parametrize(("can", "refused"), [(True, False), (None, False), (False, True)])
 def test_response_headers_need_a_server_that_has_them(*, can: bool | None, refused: bool) -> None:
-    parsed = http_route.parse_route(route(filtered("ResponseHeaderModifier", remove=["Via"]))).route
+    parsed = http_route.parse_route(route(filtered("ResponseHeaderModifier", remove=["Via"])))
+    (only_rule,) = parsed.route.rules
     snapshot = Snapshot(schema=SCHEMA_API, published=Published(response_headers=can))
-    problem = direct.find_route_problem(parsed, "apps", snapshot)
+    problem = direct.prepare_path(parsed, only_rule, only_rule.paths[0], snapshot).obstacle
 
     assert says(problem.message, "1.24") if refused else problem is None
 

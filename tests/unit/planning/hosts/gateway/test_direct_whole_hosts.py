@@ -53,12 +53,14 @@ def test_each_source_learns_which_field_holds_its_host() -> None:
     )
 
 
-def test_a_rule_of_another_namespace_counts_only_with_a_grant() -> None:
+@pytest.mark.parametrize("target", ["pangolin", "pangolin-api"])
+def test_a_rule_of_another_namespace_counts_only_with_a_grant(target: str) -> None:
     other = route({**GUARDED, "backendRefs": [{**WEB, "namespace": "apps"}]}, key="auth/web")
     spec = {"from": [{"kind": "HTTPRoute", "namespace": "auth"}], "to": [{"kind": "Service"}]}
+    grant = named("ReferenceGrant", "apps/g", spec)
 
-    assert World().see(gateway(), route(), other) == EXPOSED
-    assert World().see(gateway(), route(), other, named("ReferenceGrant", "apps/g", spec)) == {}
+    assert World(targets=target).see(gateway(), route(), other) == EXPOSED
+    assert World(targets=target).see(gateway(), route(), other, grant) == {}
 
 
 @pytest.mark.parametrize(
@@ -70,8 +72,13 @@ def test_a_rule_of_another_namespace_counts_only_with_a_grant() -> None:
         [route(filtered("ResponseHeaderModifier", "/a", remove=["Via"])), ingress()],
     ],
 )
-def test_headers_have_to_be_those_of_the_whole_host(sources: list[Object]) -> None:
+def test_a_new_host_closes_the_paths_whose_headers_not_all_rules_have(
+    sources: list[Object],
+) -> None:
     world = World(targets="pangolin-api")
 
-    assert world.see(gateway(), *sources) == {}
+    assert world.see(gateway(), *sources) == EXPOSED
+    (resource,) = world.plan.resources
+    assert [backend.is_closed for backend in resource.spec.targets] == [True, False]
+    assert (resource.spec.access.headers, resource.spec.access.response_headers) == (None, None)
     assert {reason for _, reason in world.reasons} == {"RouteUnsupported"}

@@ -57,7 +57,7 @@ def test_a_harmless_middleware_and_a_list_of_everyone_close_nothing(stack):
     assert (stack.up(), stack.route()) == (0, ("open", ADDRESS))
 
 
-def test_a_live_host_that_gains_a_list_is_blocked_until_someone_approves_its_return(stack):
+def test_a_live_host_that_gains_a_list_is_blocked_until_the_list_goes(stack):
     stack.exposed()
     stack.up()
     stack.ingress("red/web2", theirs=LISTED)
@@ -66,10 +66,7 @@ def test_a_live_host_that_gains_a_list_is_blocked_until_someone_approves_its_ret
     assert "red-lan@kubernetescrd" in stack.pic("status").out
 
     stack.ingress("red/web2")
-    held = stack.held()["weakened"]
-    assert says(held["reason"], "allow list")
-    assert (stack.up(), stack.route()) == (8, BLOCKED)
-    assert (stack.up(acknowledge=held["digest"]), stack.route()) == (0, ("open", ADDRESS))
+    assert (stack.up(), stack.route()) == (0, ("open", ADDRESS))
 
 
 def test_a_host_whose_removal_is_held_is_blocked_too(stack):
