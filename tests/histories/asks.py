@@ -51,6 +51,14 @@ def is_invalid(value):
     return value in ("", UNREADABLE) or UNKNOWN_COUNTRY in value
 
 
+def has_stopping_mistake(annotations):
+    """Say whether an invalid value stops anything. An invalid health check does not."""
+    return any(
+        is_invalid(value) and not key.startswith(("health-check", "sticky-session"))
+        for key, value in annotations.items()
+    )
+
+
 def _with_defaults(annotations, inherited):
     """Return a route's annotations with its Gateway's. A list that only denies goes first."""
     merged = annotations | inherited
@@ -405,7 +413,7 @@ class Tenants:
                 continue
             inherited = self.on_gateway(self.parents[ingress])
             ask = self.read_ask(ingress, settings)
-            if any(map(is_invalid, annotations.values())):
+            if has_stopping_mistake(annotations):
                 ask = ask._replace(is_flawed=True, lacks_only_names=False)
             if host in self._hosts(ingress):
                 yield ask
@@ -546,7 +554,7 @@ class Tenants:
 
     def _is_flawed(self, namespace, annotations):
         return bool(
-            any(map(is_invalid, annotations.values()))
+            has_stopping_mistake(annotations)
             or MISSPELT_KEYS.keys() & annotations
             or self.namespaces[namespace]
             or not set(_names(annotations.get("tunnel-name", SITES[0]))) <= set(SITES)

@@ -3,7 +3,6 @@
 from dataclasses import replace
 
 from tests.histories import steps
-from tests.histories.asks import UNREADABLE
 from tests.histories.choosing import UNDO
 from tests.histories.steps import Apply, Up
 
@@ -17,7 +16,7 @@ _PROTECTIONS = (
     {"sso-roles": "Ops", "rules": "- deny country DE"},
     _TEAM,
 )
-_FLAW = {"health-check-interval": UNREADABLE}
+_FLAW = {"tunnel-name": ""}
 
 
 def choose_ending(random, history):

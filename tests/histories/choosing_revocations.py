@@ -94,7 +94,7 @@ class RevocationChooser(ProtectionChooser):
         return steps.Secret("red", self._version)
 
     def _spoil_annotation(self):
-        others = {"health-check-interval": UNREADABLE}, {"tunnel-name": "nowhere"}
+        others = {"tunnel-name": ""}, {"tunnel-name": "nowhere"}
         mistake = self._random.choice((*MISTAKES, *others, *others, {"visibility": "private"}))
         meant = {MISSPELT_KEYS[key]: None for key in mistake if key in MISSPELT_KEYS}
         return [self._write(mistake | meant)], []

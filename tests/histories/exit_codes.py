@@ -5,7 +5,7 @@
 3. `pic diff` has predicted the hosts with a finding.
 """
 
-from tests.histories.asks import list_member_names
+from tests.histories.asks import UNREADABLE, list_member_names
 from tests.histories.doors import in_words
 from tests.histories.steps import HOSTS, WORDS, full_name, short_name
 
@@ -52,6 +52,14 @@ class ExitCodes:
             asks = [ask for ask in case.asks if ask.namespace == case.record.owner]
             is_ordered = all(each.get("block-access") == "true" for each in written)
             return is_blocked and not (is_ordered and asks and not asks[0].is_flawed)
+        if label.startswith("offline"):
+            is_asked_for = self._referee.cases[host].wishes
+            return bool(is_asked_for) and not self._referee.sights[host].lives
+        if label.endswith("sso"):
+            # A source that has left the host by a slip still keeps it.
+            tenants = self._tenants
+            written += (each for it, each in tenants.ingresses.items() if host in tenants.asked[it])
+            return any(each.get("sso") in ("", UNREADABLE) for each in written)
         if label.startswith("waiting"):
             names = (name for each in written for name in list_member_names(each))
             roles = {*self._tenants.directory.roles, "Admin"}

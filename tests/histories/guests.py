@@ -8,7 +8,7 @@
 """
 
 from tests.histories import serving, strange_keys
-from tests.histories.doors import HAND, OPEN, admitted, in_words
+from tests.histories.doors import HAND, NOBODY, OPEN, STRANGERS, admitted, in_words
 from tests.histories.steps import WORDS, full_name
 
 INVARIANT = 14
@@ -90,11 +90,45 @@ class Guests:
         return len(asking) != len(case.asks)
 
     def _check_guests(self, case, sight, *, is_held):
-        guests = frozenset.intersection(*(admitted(ask.door) for ask in case.asks))
+        doors = [ask.door for ask in case.asks]
         if is_held or any(ask.is_flawed for ask in case.asks):
-            guests &= self._before[case.host].visits
+            guests = self._find_lasting_guests(case, sight, is_held=is_held)
+        else:
+            guests = frozenset.intersection(*map(admitted, doors))
         if kept_out := guests - sight.visits:
             yield "a visitor whom the sources admit is kept out", f"{in_words(kept_out)} at {sight}"
+
+    def _find_lasting_guests(self, case, sight, *, is_held):
+        """Return the visitors whom a waiting host has to keep."""
+        before = self._before[case.host]
+        if not before.visits or self._may_go_down(case, before, is_held=is_held):
+            return NOBODY
+        old, guests = before.lives[0].door, before.visits
+        now = sight.lives[0].door if sight.lives else old
+        for ask in case.asks:
+            guests &= admitted(ask.door)
+            # Each annotation is judged alone, and `revocations` checks an edited list of rules.
+            if ask.door.rules != old.rules:
+                guests &= admitted(ask.door.but(rules=now.rules))
+                guests &= admitted(old.but(rules=now.rules))
+            if now.blocked and not set(old.rules) <= set(ask.door.rules):
+                return NOBODY
+        return guests
+
+    def _may_go_down(self, case, before, *, is_held):
+        """Say whether the manual lets pic block or remove a host that waits."""
+        tenants, old = self._tenants, before.lives[0].door
+        asking = tenants.asking(case.host)
+        # The route has had a filter, which may have been its login.
+        if is_held and (not tenants.filters.keys().isdisjoint(asking) or tenants.beside):
+            return True
+        if any(tenants.has_forbidden_address(it, case.settings) for it in asking):
+            return True
+        if any(ask.door.private != old.private for ask in case.asks):
+            return True
+        lacks_protection = any(ask.wants_protection or "rules" in ask.named for ask in case.asks)
+        has_invalid = any(ask.is_flawed for ask in case.asks)
+        return has_invalid and lacks_protection and bool(before.visits & STRANGERS)
 
 
 def _can_be_merged(asks):

@@ -78,15 +78,15 @@ def test_no_report_shows_the_address_of_a_closed_path(app, verb, is_deployed):
 def test_a_kept_host_drops_a_removed_path_and_closes_a_new_one(app, sites):
     app.write({"/app": "web", "/admin": "admin", "/docs": "docs"}, **sites)
     app.deploy()
-    app.delete("Service", "docs")
+    paths = {"/app": "web", "/app/new": "other", "/docs": "docs"}
 
-    app.write({"/app": "web", "/app/new": "other", "/docs": "docs"}, **sites)
+    app.write(paths, **sites, **BROKEN)
 
     assert app.job().code == OK
     answers = list(map(app.answer, ("/app", "/admin", "/app/new", "/docs")))
     assert answers == ["web.red", "", "", "docs.red"]
     assert app.is_settled()
-    app.add_services("docs")
+    app.write(paths, **sites)
     assert (app.job().code, app.answer("/app/new")) == (OK, "other.red")
 
 

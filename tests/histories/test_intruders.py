@@ -5,7 +5,6 @@ import json
 import pytest
 
 from tests.histories import replaying
-from tests.histories.asks import UNREADABLE
 from tests.histories.intruders import INVARIANT
 from tests.histories.site import Result
 from tests.histories.steps import (
@@ -30,7 +29,7 @@ pytestmark = pytest.mark.slow
 SSO, PASSWORD, BLOCK = {"sso": "true"}, {"password-secret-ref": "door"}, {"block-access": "true"}
 ROLE, DENIAL = {"sso-roles": "Ops"}, {"rules": "- deny path /admin/*"}
 TEAM = ROLE | {"sso-users": "ann@example.com"}
-FLAW = {"health-check-interval": UNREADABLE}
+FLAW = {"tunnel-name": ""}
 NO_SSO = Edit("a", "sso", value=False)
 NO_REMOVALS = Set({"maxRemovals": 0, "maxRemovalRatio": 0})
 

@@ -49,7 +49,8 @@ def test_a_thousand_histories_have_each_step_and_each_annotation(histories):
     kinds = {kind for history in histories for step in history for kind in step.kinds}
     page = (HERE.parents[1] / "docs" / "annotations.md").read_text()
     annotations = set(re.findall(r"^\| `pangolin\.ingress\.k8s\.io/([a-z-]+)`", page, re.MULTILINE))
-    assert {it.__name__ for it in steps.Step.__subclasses__()} - kinds == {"Settle"}
+    kinds |= {kind for step in machine.history_of_paths(1, 0) for kind in step.kinds}
+    assert {it.__name__ for it in steps.Step.__subclasses__()} <= kinds
     assert annotations
     assert [it for it in annotations if kinds.isdisjoint((f"Apply {it}", f"Ports {it}"))] == []
 

@@ -348,7 +348,7 @@ def test_a_corrected_login_arrives_with_its_members(host):
 @pytest.mark.parametrize(
     ("old", "mistake"),
     [
-        ({}, {"sso": "ture"}),
+        ({"sso": "true"}, {"sso": "ture"}),
         ({}, {"ssso": "true"}),
         ({"block_access": "true"}, {"block_access": "ture"}),
         (ROLE, {"sso_roles": ""}),

@@ -3,7 +3,6 @@
 import pytest
 
 from tests.histories import replaying
-from tests.histories.asks import UNREADABLE
 from tests.histories.choosing_revocations import MISTAKES
 from tests.histories.doors import OPEN
 from tests.histories.steps import (
@@ -28,7 +27,7 @@ pytestmark = pytest.mark.slow
 
 ROLE, PASSWORD = {"sso-roles": "Ops"}, {"password-secret-ref": "door"}
 TEAM = ROLE | {"sso-users": "ann@example.com, bob@example.com"}
-DENIAL, FLAW = {"rules": "- deny country DE"}, {"health-check-interval": UNREADABLE}
+DENIAL, FLAW = {"rules": "- deny country DE"}, {"tunnel-name": ""}
 LOCKS = PASSWORD | {"pincode-secret-ref": "door"}
 WIDE = TEAM | LOCKS | {"rules": "- allow path /admin/*"}
 NARROW = ROLE | PASSWORD | DENIAL

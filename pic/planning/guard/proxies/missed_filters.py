@@ -93,13 +93,13 @@ class FilterHistory:
                 self.missed.append(MissedFilter(name, is_login=is_login, routes=exposed))
 
     def merge_with_entry(
-        self, entry: ProxyEntry, *, has_unapproved_loss: bool, had_login: bool
+        self, entry: ProxyEntry, *, has_unapproved_loss: bool, skips_new_lists: bool
     ) -> ProxyEntry:
         """Return an entry with the filters that the register must keep.
 
         The entry keeps the hashes of a route that is absent for now. With `has_unapproved_loss`, it
         also keeps those of the routes that have lost a filter, so that the next run finds the loss.
-        `had_login` says that Pangolin has kept strangers out until this run, and not by a block.
+        `skips_new_lists` is for a host that is public apart from a block or an imposed login.
         """
         passed = []
         filter_ids = self._routes_by_filter.keys() | self._remembered_hashes.keys()
@@ -111,7 +111,7 @@ class FilterHistory:
             is_new_list = (
                 kind == FilterKind.ADDRESS_LIST and filter_id not in self._remembered_hashes
             )
-            if is_new_list and self._policy.blocked and not had_login:
+            if is_new_list and skips_new_lists:
                 continue
             covered = self._routes_by_filter.get(filter_id, set())
             unsettled = self._find_undecided_routes(filter_id)

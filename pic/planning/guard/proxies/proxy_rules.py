@@ -117,16 +117,15 @@ class ProxyRules:
         has_unapproved_loss = bool(logins.routes_with_lost_filter) and logins.token not in approved
         tokens = proxy_entries.select_tokens_to_keep(exposures, resource, virtual_host, approved)
         proxy = proxy_entries.build_proxy_entry(case.run, exposures, resource, unapproved)
-        before = case.subject.approved if case.subject else None
+        policy = exposures.compute_effective_policy(resource)
         proxy = logins.merge_with_entry(
             proxy,
             has_unapproved_loss=has_unapproved_loss,
-            had_login=bool(before and not before.blocked and not strangers.can_enter(before)),
+            skips_new_lists=_is_public_beneath(case.subject, resource, policy),
         )
         fate = _with_proxy(fate, resource, tokens, proxy)
         if not exposures.can_block:
             return fate
-        policy = exposures.compute_effective_policy(resource)
         about = exposures.choose_notice_object(resource)
         if bypassed := virtual_host.find_bypassed_lists(policy):
             case.run.notices.put(exposure.make_list_block_notice(virtual_host, bypassed, about))
@@ -163,6 +162,14 @@ class ProxyRules:
         if not self._exposures.find_virtual_host(host.live):
             return resource
         return replace(resource, owners=host.live.sources, labels=host.live.labels)
+
+
+def _is_public_beneath(host: HostSubject | None, resource: Resource, policy: AccessPolicy) -> bool:
+    """Say whether only a block or an imposed login keeps strangers out of a formerly open host."""
+    if host is None or host.approved_without_imposed.blocked:
+        return policy.blocked
+    is_shut = policy.blocked or FlagMark.IMPOSED_LOGIN in resource.imposed
+    return is_shut and strangers.can_enter(host.approved_without_imposed)
 
 
 def _has_only_list_block(case: HostCase, fate: Declared) -> bool:
