@@ -75,6 +75,8 @@ class Guests:
         asking = tenants.asking(case.host)
         if any(strange_keys.has_any(tenants.ingresses[it], strange_keys.DOUBTFUL) for it in asking):
             return True
+        if tenants.namespaces[case.asks[0].namespace]:
+            return True  # A protection on the Namespace is a misplaced one.
         routes = serving.anywhere(tenants, case.host)
         if any(route.filter or route.beside or not route.asks for route in routes):
             return True

@@ -116,7 +116,7 @@ class Imposed:
             yield "strangers get in although something keeps them out", f"{wish}"
         if is_open and was_public is False and host not in self._approved:
             yield "a lasting login or block ends without an approval", f"{wish}"
-        if was_public and not (is_open or wish.keeps_out or is_waiting):
+        if was_public and not (is_open or wish.keeps_out or wish.may_block or is_waiting):
             yield "an imposed login or block outlasts its cause", f"{wish}"
         if is_blocked and not (wish.may_block or is_waiting or host in self._may_stay_blocked):
             yield "a host is blocked without a cause", f"{wish}"

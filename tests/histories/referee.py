@@ -402,7 +402,7 @@ class Referee:
         asks = case.own(live)
         record.read(LISTED)
         is_closed = any(it.door.enabled and not admitted(it.door) for it in asks)
-        if self._has_only_invalid_block(case):
+        if self._has_only_invalid_block(case) or (not held and self._has_only_list_block(case)):
             record.approve(live.door.but(blocked=False))
         elif sight.visits or (is_closed and (not held or any(it.door.blocked for it in asks))):
             record.approve(live.door)
@@ -418,6 +418,15 @@ class Referee:
                 record.named, record.written = set(asks[0].touched), named
             else:
                 record.written &= named
+
+    def _has_only_list_block(self, case):
+        """Say whether only an allow list at its proxy blocks a host that was not blocked before."""
+        record, sight = case.record, self.sights[case.host]
+        routes = serving.served_at(self._tenants, case, sight)
+        is_ordered = any(ask.door.blocked or ask.is_flawed for ask in case.wishes)
+        if sight.visits or is_ordered or any(door.blocked for door in record.doors()):
+            return False
+        return any(route.filter == "list" for route in routes)
 
     def _has_only_invalid_block(self, case):
         """Say whether only an invalid value blocks a host that was not blocked before."""

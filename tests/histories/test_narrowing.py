@@ -97,7 +97,7 @@ def test_a_kept_host_gets_no_new_way_in(host):
 
 def test_a_whitelist_without_an_old_address_blocks_a_kept_host(host):
     host.deploy(whitelist_emails="eve@example.org")
-    host.extra = UNRELATED_MISTAKE
+    host.extra = {"enabled": "ture"}
 
     for _ in range(2):
         run = host.deploy(whitelist_emails="joe@example.org")
