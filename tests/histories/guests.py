@@ -23,9 +23,12 @@ class Guests:
         self._before = referee.sights
         # By host: the stack and the namespace for which the last complete run has left it online.
         self._online = {}
+        # The hosts with an edit from the dashboard, which the present run may undo.
+        self._edited = set()
 
     def deploying(self, _offers):
         self._before = self._referee.sights
+        self._edited = {host for host in WORDS if self._referee.records[host].edited}
 
     def deployed(self, result, *, is_done):
         """Check each host after a deployment."""
@@ -59,7 +62,7 @@ class Guests:
         record, asks = case.record, case.asks
         if not asks or case.wishes != asks or case.host in self._referee.elsewhere:
             return False
-        if record.lost or record.is_moving or record.edited or record.owner == HAND:
+        if record.lost or record.is_moving or case.host in self._edited or record.owner == HAND:
             return False
         if {ask.namespace for ask in asks} != {record.owner or asks[0].namespace}:
             return False
