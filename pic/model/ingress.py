@@ -135,6 +135,7 @@ class IngressPath:
         others: More backends, which get equal shares of the requests. Only a route has them.
         rewrite: The change that a filter of a route makes to the path.
         is_conditional: Whether a route's match takes only some of its requests, as by a header.
+        may_be_guarded: Whether a filter of a route may keep requests from the backend.
         obstacle: Why Pangolin cannot apply the route's rule for it, which planning adds.
     """
 
@@ -145,6 +146,7 @@ class IngressPath:
     others: tuple[IngressBackend, ...] = ()
     rewrite: Rewrite | None = None
     is_conditional: bool = False
+    may_be_guarded: bool = False
     obstacle: Problem | None = None
 
 

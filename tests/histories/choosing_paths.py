@@ -1,6 +1,7 @@
 """Chooses histories that dwell on one host with many paths, and on one behind a shared proxy.
 
-Most edits change one thing, so that a mistake stays while other paths change beside it.
+Most edits change one thing, so that a mistake stays while other paths change beside it. Ordinary
+hosts with two Ingresses come along, since the other themes seldom give those the same annotations.
 """
 
 from tests.histories import steps
@@ -26,6 +27,16 @@ _ANNOTATIONS = (
     {"sso": "true"},
     {"helth-check-path": "/up"},
 )
+_OFFICE = {"rules": "- allow cidr 10.0.0.0/8\n- deny cidr 0.0.0.0/0\n- deny cidr ::/0"}
+_SSO, _ROLE = {"sso": "true"}, {"sso-roles": "Ops"}
+# The annotations of the two Ingresses.
+_PAIRS = (
+    (_SSO | {"rules": "- allow path /admin/*"}, {}),
+    (_OFFICE, _OFFICE),
+    (_SSO, {"whitelist-emails": "eve@example.org"}),
+    (_SSO, {"password-secret-ref": "door"}),
+    (_ROLE, {"sso-roles": "Devs, Ops"}),
+)
 _FOREIGN = ({}, {"sso": "true"}, {"sso": "true"}, {"block-access": "true"})
 
 
@@ -37,7 +48,7 @@ def choose_history(random, runs):
         for _ in range(random.choice((1, 1, 2, 3))):
             history += chooser.choose_edit()
         history += chooser.choose_run()
-    return history
+    return history + chooser.end()
 
 
 class _PathChooser:
@@ -50,7 +61,8 @@ class _PathChooser:
         limit = [steps.Set({"maxRetargeted": 0})] * (random.random() < 0.2)
         source = random.choice(_SOURCES)
         first = self._write(source, {"/": "/ web"} if random.random() < 0.7 else {}, {})
-        return [*limit, *first, *self._edit_path(), *self._edit_path(), self._front]
+        paths = [*first, *self._edit_path(), *self._edit_path()]
+        return [*limit, *paths, self._front, *self._write_pair("a")]
 
     def choose_edit(self):
         edits = {
@@ -62,6 +74,7 @@ class _PathChooser:
             self._edit_front: 2,
             self._edit_hostless: 3,
             self._remove_resource: 1,
+            self._hide_path: 1,
         }
         return self._random.choices(list(edits), list(edits.values()))[0]()
 
@@ -125,6 +138,26 @@ class _PathChooser:
         source, lines, annotations = self._choose_source()
         dropped = self._random.choice([*lines, ""])
         return self._write(source, {k: it for k, it in lines.items() if k != dropped}, annotations)
+
+    def _hide_path(self):
+        """Let the route serve the root, and have a rule without backends below it."""
+        lines, annotations = self._served.get("route", ({}, {}))
+        path = self._random.choice(("/admin", "/app/admin"))
+        return self._write("route", {"/": "/ web"} | lines | {path: path}, annotations)
+
+    def _write_pair(self, host):
+        first, second = self._random.choice(_PAIRS)
+        return [steps.Apply(f"red/{host}", first), steps.Apply(f"red/{host}2", second)]
+
+    def end(self):
+        """Return a second such pair, and a held or kept host that has to go on working."""
+        login = [steps.Apply("red/d", _ROLE), *self._write_pair("b"), Up()]
+        endings = (
+            [steps.Apply("red/d", {"sso-roles": "Devs, Ops"}), Up(), steps.Remove("d")],
+            [steps.Apply("red/d", _ROLE | {"rules": "- deny path /admin/*", "sso-users": ""})],
+            [steps.Delete("red/d"), Up(), steps.Apply("red/d")],
+        )
+        return [*login, *self._random.choice(endings), Up()]
 
     def _edit_annotations(self):
         source, lines, annotations = self._choose_source()

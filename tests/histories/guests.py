@@ -22,7 +22,7 @@ class Guests:
         self._tenants, self._referee = tenants, referee
         self._before = referee.sights
         # By host: the stack and the namespace for which the last complete run has left it online.
-        self._online = {}
+        self._online, self._last_sights = {}, {}
         # The hosts with an edit from the dashboard, which the present run may undo.
         self._edited = set()
 
@@ -46,6 +46,7 @@ class Guests:
                     referee.report(INVARIANT, host, [found])
             elif is_done and sight.visits and (live := case.live(sight)):
                 self._online[host] = case.stack, live.backends
+                self._last_sights[host] = sight
             else:
                 self._online.pop(host, None)
 
@@ -106,6 +107,8 @@ class Guests:
     def _find_lasting_guests(self, case, sight, *, is_held):
         """Return the visitors whom a waiting host has to keep."""
         before = self._before[case.host]
+        if not before.lives and self._must_return(case, is_held=is_held):
+            before = self._last_sights[case.host]
         if not before.visits or self._may_go_down(case, before, is_held=is_held):
             return NOBODY
         old, guests = before.lives[0].door, before.visits
@@ -119,6 +122,16 @@ class Guests:
             if now.blocked and not set(old.rules) <= set(ask.door.rules):
                 return NOBODY
         return guests
+
+    def _must_return(self, case, *, is_held):
+        """Say whether a deleted host has to return at once, as only further members are held."""
+        last = self._last_sights.get(case.host)
+        if not (is_held and last and case.host in self._online) or case.asks[1:]:
+            return False
+        (ask,), old = case.asks, last.lives[0].door
+        has_same_login = old.sso and ask.door == old.but(roles=ask.door.roles, users=ask.door.users)
+        is_wider = old.roles <= ask.door.roles and old.users <= ask.door.users
+        return has_same_login and is_wider and not (ask.is_flawed or ask.is_proxied)
 
     def _may_go_down(self, case, before, *, is_held):
         """Say whether the manual lets pic block or remove a host that waits."""

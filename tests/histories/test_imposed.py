@@ -126,7 +126,9 @@ def test_the_block_ends_with_the_list_if_the_host_was_public(proxied):
     expose(proxied, LISTED)
     proxied.job()
 
-    assert (expose(proxied).code, proxied.admits()) == (OK, True)
+    run = expose(proxied)
+
+    assert (run.code, proxied.admits(), "block-access" in run.out) == (OK, True, False)
 
 
 def test_a_login_that_an_allow_skips_ends_no_block(proxied):

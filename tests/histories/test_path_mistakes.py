@@ -307,6 +307,18 @@ def test_a_rule_that_pangolin_cannot_express_waits_alone(app, waiting, is_live):
     assert app.is_settled()
 
 
+@pytest.mark.parametrize(
+    ("kind", "answer"), [("ExternalAuth", ""), ("ExtensionRef", ""), ("RequestMirror", "web")]
+)
+def test_a_new_path_behind_a_filter_that_may_be_a_login_is_closed(app, kind, answer):
+    app.route(rule("/"))
+    app.deploy()
+
+    app.route(rule("/"), rule("/admin") | {"filters": [{"type": kind}]})
+
+    assert (app.job().code, answers(app, "/", "/admin")) == (OK, ["web", answer])
+
+
 def test_the_backends_that_exist_serve_beside_a_missing_one(app):
     app.route(split("/", "web", "later"), split("/api", "later", "never"))
 

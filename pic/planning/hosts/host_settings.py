@@ -4,11 +4,12 @@ Pangolin has one site, one Host header and one set of headers for all paths of a
 that need another value wait, so that the host's other paths can follow their edits. No I/O.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from itertools import takewhile
 
 from pic.model.access_control.access import NO_ACCESS, Access
+from pic.model.ingress import Ingress, RouteRule
 from pic.model.notices import Problem
 from pic.model.pass_through import HOST_HEADER, OPTIONS, SSO_PROVIDER, OptionValues
 from pic.planning.hosts.claims import Claim, ClaimedHost
@@ -21,10 +22,9 @@ def with_old_values(claimed: ClaimedHost, deployed: Access, notices: NoticeLog) 
     claims = [_with_old_options(claim, deployed) for claim in claimed.claims]
     if not any(claim.ingress.gateway or claim.ingress.controller for claim in claims):
         claims = _stop_unplaced_claims(claims, notices)
-        if conflict := _find_header_conflict(claims):
-            headers = _select_headers(deployed.in_force)
-            problem = replace(conflict, host=claimed.host)
-            claims = [_stop_other_headers(claim, headers, problem, notices) for claim in claims]
+        if places := _find_header_conflict(claims):
+            kept = _select_headers(deployed.in_force)
+            claims = [_stop_other_headers(claim, kept, places, notices) for claim in claims]
     return replace(claimed, claims=tuple(claims))
 
 
@@ -60,23 +60,19 @@ def _stop_unplaced_claims(claims: list[Claim], notices: NoticeLog) -> list[Claim
     return unplaced + claims[len(unplaced) :]
 
 
-def _find_header_conflict(claims: list[Claim]) -> Problem | None:
-    """Return a problem if the rules of a host set different headers."""
+def _find_header_conflict(claims: list[Claim]) -> dict[Access, str]:
+    """Return a place for each set of headers, if the rules of a host have different ones."""
     routes = (claim.ingress.route for claim in claims if claim.ingress.route)
     filtered = (
         rule for route in routes for rule in direct.list_header_rules(route) if rule.filters
     )
     # `host_access` has the headers that a rule sets, and equals `NO_ACCESS` if it sets none.
     if all(rule.host_access == NO_ACCESS for rule in filtered):
-        return None
+        return {}
     place_by_headers = {
         headers: place for claim in claims for headers, place in _list_rule_headers(claim)
     }
-    if len(place_by_headers) == 1:
-        return None
-    first, second, *_ = place_by_headers.values()
-    what = f"{first} and {second} set different headers, but Pangolin sets them for a whole host"
-    return direct.make_unsupported_problem(what, "give all rules the same headers")
+    return place_by_headers if len(place_by_headers) > 1 else {}
 
 
 def _list_rule_headers(claim: Claim) -> Iterator[tuple[Access, str]]:
@@ -89,7 +85,11 @@ def _list_rule_headers(claim: Claim) -> Iterator[tuple[Access, str]]:
         yield _select_headers(claim.options.access), source.about.title
         return
     for rule in direct.list_header_rules(source.route):
-        yield rule.host_access, f"{rule.where}.filters of {source.about.title}"
+        yield rule.host_access, _describe_filters(rule, source)
+
+
+def _describe_filters(rule: RouteRule, route: Ingress) -> str:
+    return f"{rule.where}.filters of {route.about.title}"
 
 
 def _select_headers(access: Access) -> Access:
@@ -100,21 +100,33 @@ def _select_headers(access: Access) -> Access:
     )
 
 
-def _stop_other_headers(claim: Claim, kept: Access, problem: Problem, notices: NoticeLog) -> Claim:
+def _stop_other_headers(
+    claim: Claim, kept: Access, places: Mapping[Access, str], notices: NoticeLog
+) -> Claim:
     """Return a claim that asks for the `kept` headers, and whose paths wait if they need others."""
-    route = claim.ingress.route
-    if any(headers != kept for headers, _ in _list_rule_headers(claim)):
-        notices.add(claim.ingress, problem)
-        if route is None:
-            claim = replace(claim, path_error=claim.path_error or problem)
-        else:
-            rules = (rule for rule in direct.list_header_rules(route) if rule.host_access != kept)
-            places = {path.where for rule in rules for path in rule.paths}
-            paths = (
-                replace(path, obstacle=path.obstacle or problem) if path.where in places else path
-                for path in claim.paths
-            )
-            claim = replace(claim, paths=tuple(paths))
+
+    def make_problem(headers: Access, place: str) -> Problem:
+        other = next(where for rivals, where in places.items() if rivals != headers)
+        what = f"{place} and {other} set different headers, but Pangolin sets them for a whole host"
+        problem = direct.make_unsupported_problem(what, "give all rules the same headers")
+        return replace(problem, host=claim.host)
+
+    source = claim.ingress
+    if source.route:
+        obstacles = {
+            path.where: make_problem(rule.host_access, _describe_filters(rule, source))
+            for rule in direct.list_header_rules(source.route)
+            if rule.host_access != kept
+            for path in rule.paths
+        }
+        paths = (
+            replace(path, obstacle=path.obstacle or obstacles.get(path.where))
+            for path in claim.paths
+        )
+        claim = replace(claim, paths=tuple(paths))
+    elif (headers := _select_headers(claim.options.access)) != kept:
+        notices.add(source, problem := make_problem(headers, source.about.title))
+        claim = replace(claim, path_error=claim.path_error or problem)
     access = claim.options.access
     host_header = {HOST_HEADER: kept.pass_through.get(HOST_HEADER)}
     return _with_access(

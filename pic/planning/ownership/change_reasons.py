@@ -15,6 +15,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.model import names, serialise
 from pic.model.ingress import Ingress, Key, Owner
+from pic.model.marks import FlagMark
 from pic.model.notices import Ref, Stop
 from pic.model.plan import Plan
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
@@ -28,6 +29,7 @@ from pic.planning.sources import annotations
 # The annotations that protect a host.
 SSO = "sso"
 BLOCK = "block-access"
+_IMPOSED_MARKS = {SSO: FlagMark.IMPOSED_LOGIN, BLOCK: FlagMark.IMPOSED_BLOCK}
 # Why sources do not get a host, by the key of the source and then by host.
 type Refusals = Mapping[Key, Mapping[str, Stop]]
 
@@ -83,8 +85,13 @@ def explain_lost_protection(
         )
         causes[resource.host] = Cause(f"the host comes from {' and '.join(routes)}")
     for host, lost_names in lost.items():
-        causes[host] = explain_missing_annotations(
-            with_routes_as_owners(hosts[host], desired, sources), sources, lost_names
+        planned = with_routes_as_owners(hosts[host], desired, sources)
+        entry = request.memory.find_entry(host)
+        is_imposed = entry and all(_IMPOSED_MARKS[name] in entry.marks for name in lost_names)
+        causes[host] = (
+            Cause("its owner had not asked for that, and what has caused it is gone")
+            if is_imposed
+            else explain_missing_annotations(planned, sources, lost_names)
         )
     return causes
 

@@ -55,6 +55,8 @@ _HEADER = re.compile(_NAME + r": (?!.*\{\{)[ -~]+")
 _OF_REQUEST = "requestHeaderModifier"
 _OF_RESPONSE = "responseHeaderModifier"
 _MODIFIERS = {"RequestHeaderModifier": _OF_REQUEST, "ResponseHeaderModifier": _OF_RESPONSE}
+# These let each request reach the backend.
+_PASSING_FILTERS = frozenset({"URLRewrite", "RequestMirror", "CORS", *_MODIFIERS})
 
 
 def parse_route(body: Raw) -> Ingress:
@@ -149,6 +151,7 @@ class _RuleReader:
         self.filters: list[str] = []
         self.rewrite: Rewrite | None = None
         self.host_header: str | None = None
+        self.may_guard = False
         self.headers: dict[str, tuple[str, ...]] = {}
 
     def read(self, body: Raw) -> RouteRule:
@@ -200,7 +203,14 @@ class _RuleReader:
         value = as_str(path.get("value")) or "/"
         is_conditional = any(map(match.get, _CONDITIONS))
         return IngressPath(
-            value, kind or PathType.EXACT, first, where, others, self.rewrite, is_conditional
+            value,
+            kind or PathType.EXACT,
+            first,
+            where,
+            others,
+            self.rewrite,
+            is_conditional,
+            self.may_guard,
         )
 
     def parse_backends(self, body: Raw) -> list[ServiceBackend]:
@@ -218,6 +228,8 @@ class _RuleReader:
 
     def parse_backend(self, body: Raw, where: str) -> ServiceBackend:
         self.record_unknown_fields(body, _OF_BACKEND, where)
+        kinds = {as_str(each.get("type")) for each in get_maps(body, "filters")}
+        self.may_guard |= not kinds <= _PASSING_FILTERS
         if (kind := get_referent_kind(body, SERVICE, group="")) != SERVICE:
             self.unsupported.append(f"{where}.kind ({kind[:80]})")
         if body.get("port") is not None and as_int(body["port"]) is None:
@@ -238,6 +250,7 @@ class _RuleReader:
                 self.unsupported.append(f"{where} (a second {kind})")
         else:
             self.unsupported.append(f"{where} ({kind})")
+            self.may_guard |= kind not in _PASSING_FILTERS
             return
         self.filters.append(f"{where} ({kind})")
 

@@ -124,7 +124,7 @@ class WaitingPaths:
     def _list_allowed_backends(self, written: WrittenPath) -> list[Backend]:
         """Return the backends that a waiting path names, and to which its requests may go on."""
         # A new path behind another controller's protection would count as live in the next run.
-        if written.claim.options.foreign_protection:
+        if written.claim.options.foreign_protection or written.path.may_be_guarded:
             return []
         return [backend for backend in written.named if self._may_serve(backend, written)]
 

@@ -192,8 +192,12 @@ class Routes:
         key = (match.match, match.path)
         if path.is_conditional and (key in self._taken or self._is_left_to_others(match)):
             # Its other requests have a backend. A canary loses nothing if all go there.
-            if path.backend is None and path.obstacle:
-                self.broken.append((claim.ingress, path.obstacle))
+            if path.backend is None or path.may_be_guarded:
+                message = (
+                    f"{written} may keep some requests from the backend, but pic cannot close only"
+                    " those. They reach the backend of a live host, and a new host is not exposed"
+                )
+                self.record_broken_path(claim.ingress, Reason.ROUTE_UNSUPPORTED, message)
                 self.has_vague_path = True
             return
         if key in self._taken:

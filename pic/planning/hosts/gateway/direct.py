@@ -98,13 +98,7 @@ def prepare_path(
 ) -> IngressPath:
     """Return a path of a rule, with the obstacle for which it has to wait, if there is one."""
     obstacle = _find_path_obstacle(route, rule, path, snapshot)
-    if obstacle is None:
-        return path
-    # A filter may keep the requests of a condition from the backend, so that rule is no canary.
-    filters = f"{rule.where}.filters["
-    if path.is_conditional and any(field.startswith(filters) for field in rule.unsupported):
-        path = replace(path, backend=None, others=())
-    return replace(path, obstacle=obstacle)
+    return replace(path, obstacle=obstacle) if obstacle else path
 
 
 def _find_backend_problem(route: Ingress, rule: RouteRule, snapshot: Snapshot) -> Problem | None:
