@@ -25,10 +25,17 @@ class Guests:
         self._online, self._last_sights = {}, {}
         # The hosts with an edit from the dashboard, which the present run may undo.
         self._edited = set()
+        # The hosts whose protection pic may take for the dashboard's, since it has lost its memory.
+        self._forgotten = set()
+        # By host: what the sources asked for in the runs since the last complete one.
+        self._attempted = {}
 
     def deploying(self, _offers):
         self._before = self._referee.sights
-        self._edited = {host for host in WORDS if self._referee.records[host].edited}
+        records, sights = self._referee.records, self._before
+        self._edited = {host for host in WORDS if records[host].edited}
+        self._forgotten |= {host for host in WORDS if records[host].lost == "both"}
+        self._forgotten -= {host for host in WORDS if not sights[host].lives}
 
     def deployed(self, result, *, is_done):
         """Check each host after a deployment."""
@@ -39,6 +46,7 @@ class Guests:
                 referee.met["the guests of a host are checked"] += 1
                 is_held = full_name(host) in result.held
                 referee.report(INVARIANT, host, self._check_guests(case, sight, is_held=is_held))
+            self._attempted[host] = [] if is_done else [*self._attempted.get(host, ()), *case.asks]
             if is_done and self._is_lost(case, sight):
                 referee.met["a deleted resource cannot return"] += 1
                 if result.code == 0:
@@ -101,6 +109,8 @@ class Guests:
             guests = self._find_lasting_guests(case, sight, is_held=is_held)
         else:
             guests = frozenset.intersection(*map(admitted, doors))
+        if case.host in self._forgotten and self._before[case.host].lives:
+            guests &= self._before[case.host].visits
         if kept_out := guests - sight.visits:
             yield "a visitor whom the sources admit is kept out", f"{in_words(kept_out)} at {sight}"
 
@@ -112,6 +122,9 @@ class Guests:
         if not before.visits or self._may_go_down(case, before, is_held=is_held):
             return NOBODY
         old, guests = before.lives[0].door, before.visits
+        # The old sources are those that a killed run has noted in the register.
+        for ask in self._attempted.get(case.host, ()):
+            guests &= admitted(ask.door)
         now = sight.lives[0].door if sight.lives else old
         for ask in case.asks:
             guests &= admitted(ask.door)

@@ -213,6 +213,8 @@ class Manifests:
     def workload(self, step):
         self._install_workloads()
         self._tenants.workloads.discard(step.name)
+        if step.name == "web":
+            self._tenants.backends["red"] = step.exists
         if step.exists:
             self._tenants.workloads.add(step.name)
         self._put("Service", "red", step.name, objects.backend() if step.exists else None)

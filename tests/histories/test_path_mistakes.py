@@ -397,6 +397,16 @@ def test_each_run_fails_while_a_lost_host_cannot_return(app, mistake):
     assert (app.job().code, app.id is None) == (OK, False)
 
 
+def test_a_host_that_someone_has_taken_back_is_not_lost(app):
+    app.write()
+    app.deploy()
+    app.write(**BAD_SCHEME)
+
+    dashboard.edit_identifier(app.server, HOST)
+
+    assert (app.job().code, answers(app, "/")) == (OK, ["web"])
+
+
 def test_the_runs_pass_again_once_its_source_is_deleted(app):
     app.write()
     app.deploy()

@@ -73,11 +73,12 @@ def test_any_other_redirect_closes_only_its_path(app, hiding, is_live):
     assert (app.job().code, app.answer(path_of(hiding)), app.answer()) == (OK, "", "other.red")
 
 
-def test_a_live_path_that_turns_into_a_redirect_fails_once(app):
+@pytest.mark.parametrize("mistake", [{}, {"backend_scheme": "htps"}], ids=["alone", "and a slip"])
+def test_a_live_path_that_turns_into_a_redirect_fails_once(app, mistake):
     app.route(rule("/"), rule("/admin", "admin"))
     app.deploy()
 
-    app.route(rule("/"), redirect("/admin", "/"))
+    app.route(rule("/"), redirect("/admin", "/"), **mistake)
 
     assert (app.job().code, app.answer("/admin")) == (FAILED, "")
     assert app.is_settled()

@@ -216,8 +216,11 @@ class HostSubjects:
         entry = self._memory.register.hosts.get(host)
         if entry is None or entry.gone or entry.closed or entry.second_name_of:
             return False
-        is_elsewhere = host in self.left_with_operator or self._inventory.get_own_objects(host)
-        return not is_elsewhere and self._memory.is_confirmed(host)
+        inventory = self._inventory
+        # A resource of others may be pic's former one, which someone has taken back.
+        if inventory.get_own_objects(host) or inventory.find_blocking_object(host, None):
+            return False
+        return host not in self.left_with_operator and self._memory.is_confirmed(host)
 
     @cached_property
     def left_with_operator(self) -> set[str]:

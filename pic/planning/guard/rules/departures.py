@@ -62,7 +62,6 @@ def report_lost_host(case: HostCase, fate: Fate) -> Fate:
     sources = run.request.snapshot.index_sources()
     asking = (sources[key] for key in claimants.keys if key in sources)
     source = next((source for source in asking if not source.going), None)
-    # The resource of a conflict may be pic's former one, which someone has taken back.
     is_taken = claimants.home != entry.namespace or cause.reason is Reason.HOST_CONFLICT
     if source is None or is_taken or (entry.tenants and source.namespace not in entry.tenants):
         return fate

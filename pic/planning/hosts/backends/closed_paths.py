@@ -67,8 +67,9 @@ class WaitingPaths:
         """Return the live paths that are closed for a rule which Pangolin cannot express."""
         return [
             written
-            for written, reason in self.routing.closed
-            if reason is Reason.ROUTE_UNSUPPORTED
+            for written, _ in self.routing.closed
+            if written.path.obstacle
+            and written.path.obstacle.reason is Reason.ROUTE_UNSUPPORTED
             and (written.path.is_conditional or written.path.backend is None)
             and has_live_path(self.live, [written])
         ]
