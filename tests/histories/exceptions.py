@@ -21,7 +21,7 @@ class Excuse(Enum):
         " shows rules, members or a block, and the key may lack the action.",
     )
     MEMORY_LOST = (
-        (1, 2, 3, 4, 7, 10),
+        (1, 2, 3, 4, 7, 10, 14),
         "With the register lost or unreadable, pic forgets used digests, held changes and the"
         " hosts that are gone, and may not know which protection it has set, who may close a"
         " contested host, or for whom to reserve one.",

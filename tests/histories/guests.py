@@ -9,6 +9,8 @@
 
 from tests.histories import serving, strange_keys
 from tests.histories.doors import HAND, NOBODY, OPEN, STRANGERS, admitted, in_words
+from tests.histories.exceptions import Excuse
+from tests.histories.narrowing import list_parts
 from tests.histories.steps import WORDS, full_name
 
 INVARIANT = 14
@@ -109,8 +111,12 @@ class Guests:
             guests = self._find_lasting_guests(case, sight, is_held=is_held)
         else:
             guests = frozenset.intersection(*map(admitted, doors))
-        if case.host in self._forgotten and self._before[case.host].lives:
-            guests &= self._before[case.host].visits
+        parts = frozenset().union(*(list_parts(live.door) for live in sight.lives))
+        unnamed = parts.difference(*(ask.named for ask in case.asks))
+        if case.record.excuse(
+            Excuse.MEMORY_LOST, applies=case.host in self._forgotten and bool(unnamed)
+        ):
+            return
         if kept_out := guests - sight.visits:
             yield "a visitor whom the sources admit is kept out", f"{in_words(kept_out)} at {sight}"
 
