@@ -3,7 +3,9 @@
 import pytest
 
 from tests.histories import filters, objects
+from tests.histories.luck import Luck
 from tests.histories.pangolin import ADMIN, OPS
+from tests.histories.steps import Kill
 from tests.support.controllers import MIDDLEWARES, TRAEFIK
 from tests.support.rebuilding import TRUSTED
 from tests.support.visits import FAILED, HELD, HOST, OK, visited_host
@@ -230,6 +232,21 @@ def test_a_foreign_route_imposes_only_at_further_paths_and_only_while_it_exists(
 
     assert shared.admits() == is_public
     shared.delete("HTTPRoute", "z", "blue")
+    assert (shared.job().code, shared.admits()) == (OK, True)
+
+
+@pytest.mark.parametrize("writes", range(2))
+@pytest.mark.parametrize("protection", PROTECTIONS, ids=str)
+def test_what_it_has_imposed_also_ends_after_a_killed_run(shared, protection, writes):
+    shared.lab.expose("a", "gateway")
+    shared.deploy()
+    add_foreign_route(shared, "a2", **protection)
+    shared.job()
+    shared.delete("HTTPRoute", "z", "blue")
+    shared.server.luck = Luck(Kill(writes))
+    shared.lab.pic("up", "--yes")
+    shared.server.luck = Luck()
+
     assert (shared.job().code, shared.admits()) == (OK, True)
 
 

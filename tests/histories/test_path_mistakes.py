@@ -379,6 +379,19 @@ def test_a_rule_with_other_headers_than_the_host_waits_alone(app):
     assert app.is_settled()
 
 
+def test_a_waiting_rule_changes_no_header(app):
+    app.route(with_header("/", "web", "old"))
+    app.deploy()
+
+    app.route(
+        with_header("/", "web", "new")
+        | {"backendRefs": split("/", "web", "docs", weight=9)["backendRefs"]}
+    )
+    app.job()
+
+    assert "old" in str(app.server.store.resources[app.id]["headers"])
+
+
 @pytest.mark.parametrize("mistake", [{"internal": "true"}, BAD_SCHEME, {"sso_users": ""}])
 def test_each_run_fails_while_a_lost_host_cannot_return(app, mistake):
     app.write(sso="true")

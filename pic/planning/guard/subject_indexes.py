@@ -220,7 +220,11 @@ class HostSubjects:
         # A resource of others may be pic's former one, which someone has taken back.
         if inventory.get_own_objects(host) or inventory.find_blocking_object(host, None):
             return False
-        return host not in self.left_with_operator and self._memory.is_confirmed(host)
+        # The host returns by itself once Kubernetes has deleted its old object.
+        is_replaced = any(live.host == host for live in inventory.going)
+        return not (is_replaced or host in self.left_with_operator) and self._memory.is_confirmed(
+            host
+        )
 
     @cached_property
     def left_with_operator(self) -> set[str]:

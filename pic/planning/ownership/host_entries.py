@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from pic.model import serialise
 from pic.model.access_control.policy import OPEN, make_declared_policy
 from pic.model.decisions import Blocked, HostDecision, Unpublished
+from pic.model.marks import FlagMark
 from pic.model.names import GATEWAY
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource, Resource
@@ -93,7 +94,7 @@ class HostEntries:
             gateways=old.gateways if old and old.gateways else notes.gateways,
             last_move=moves.find_move_to_record(resource, lives, self.memory),
             requires_login=requires_login,
-            reopened=bool(lives) and self._had_temporary_block(registered),
+            reopened=bool(lives) and self._had_temporary_block(registered, is_blocked=block),
             annotations=notes.annotations,
             former_sources={key: recorded[key] for key in recorded if key not in notes.annotations},
             former_annotations=notes.former_annotations,
@@ -154,10 +155,12 @@ class HostEntries:
             bypassed=(last or entry).bypassed,
         )
 
-    def _had_temporary_block(self, old: HostEntry | None) -> bool:
+    def _had_temporary_block(self, old: HostEntry | None, *, is_blocked: bool) -> bool:
         """Say whether the last run has blocked a host for now, or may have failed to lift that."""
         if old is None:
             return False
+        if FlagMark.IMPOSED_BLOCK in old.marks and not is_blocked:
+            return True
         return old.has_temporary_block(is_confirmed=self.memory.is_confirmed(old.host))
 
     def _choose_login_and_block(

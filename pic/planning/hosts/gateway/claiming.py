@@ -305,7 +305,7 @@ class RouteClaims:
             source = replace(source, rules=tuple(rules))
             errors = dict(self._find_host_errors(route, rules, by_host))
             options = direct.complete_route_options(
-                options, route.spec, gateway_settings, self._snapshot
+                options, source, route.spec, gateway_settings, self._snapshot.schema
             )
             listeners = (
                 attachment.listener for attached in by_host.values() for attachment in attached

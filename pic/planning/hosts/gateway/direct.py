@@ -155,25 +155,32 @@ def make_unsupported_problem(what: str, remedy: str = "change the route") -> Pro
 
 
 def complete_route_options(
-    annotated: IngressOptions, route: HttpRoute, gateway_settings: GatewayEntry, snapshot: Snapshot
+    annotated: IngressOptions,
+    source: Ingress,
+    route: HttpRoute,
+    gateway_settings: GatewayEntry,
+    schema: Schema,
 ) -> IngressOptions:
     """Return a route's options, with its Gateway's scheme and the headers that its rules set.
 
     `annotated` has the options of the route's annotations, and its scheme wins over the Gateway's.
+    `source` has the route's prepared paths, and a rule that waits sets no header.
     Only the Integration API can set headers. The result has warnings about
     variables in headers, and about fields that Pangolin ignores.
     """
     result = annotated
-    first_rule = next(iter(list_header_rules(route)), None)
+    sound = {path.where for rule in source.rules for path in rule.paths if not path.obstacle}
+    serving = (
+        rule for rule in list_header_rules(route) if any(path.where in sound for path in rule.paths)
+    )
+    first_rule = next(serving, None)
     problems = list(annotated.problems)
     if gateway_settings.scheme and not result.scheme:
         result = replace(result, scheme=gateway_settings.scheme.value)
     # Pangolin sets headers for a whole host, so the first rule's headers (`host_access`) stand for
     # all. `host_settings` checks that the other rules agree.
     headers = first_rule.host_access if first_rule and first_rule.filters else NO_ACCESS
-    if snapshot.published and snapshot.published.response_headers is False:
-        headers = replace(headers, response_headers=None)
-    if snapshot.schema.access and headers != NO_ACCESS:
+    if schema.access and headers != NO_ACCESS:
         result = replace(result, access=headers.with_defaults(result.access))
         problems += _check_header_variables(route)
     if fields := [field for rule in route.rules for field in rule.ignored]:
