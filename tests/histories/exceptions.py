@@ -2,14 +2,35 @@
 
 docs/safety.md lists them, each with its name as an anchor. Its other exceptions are beyond what
 the referee forbids, such as objects that a stack does not read, and further routes that a proxy
-serves.
+serves. A `Fault` is no exception: pic should do better there, and the list is to become empty.
 """
 
 from enum import Enum
 
 
-class Excuse(Enum):
-    """An exception: the invariants that it is about, and why."""
+class _Case(Enum):
+    """A case that passes. Its value has the invariants that it is about, and the reason."""
+
+    def __str__(self):
+        invariants, reason = self.value
+        return f"{', '.join(map(str, invariants))}: {reason}"
+
+
+class Fault(_Case):
+    """A known fault of pic that the referee lets pass until it is mended."""
+
+    SIGN_STOPS_HOST = (
+        (14,),
+        "A protection of a bypassed proxy stops the whole host, and not only its source's paths.",
+    )
+    RETURNS_TO_LIST = (
+        (1, 12),
+        "If the dashboard takes one entry off a list and adds another, the first returns unheld.",
+    )
+
+
+class Excuse(_Case):
+    """An exception that no design can avoid."""
 
     SSO_FOR_WHITELIST = (1, 12), "The login of administrators may replace a whitelist at once."
     MADE_PRIVATE = (1,), "A host that anyone can open may become private, which ends its rules."
@@ -60,7 +81,3 @@ class Excuse(Enum):
         (2, 4, 12),
         "Under a watcher, an edit of roles, users or addresses lasts until its audit.",
     )
-
-    def __str__(self):
-        invariants, reason = self.value
-        return f"{', '.join(map(str, invariants))}: {reason}"

@@ -9,7 +9,7 @@
 
 from tests.histories import serving, strange_keys
 from tests.histories.doors import HAND, NOBODY, OPEN, STRANGERS, admitted, in_words
-from tests.histories.exceptions import Excuse
+from tests.histories.exceptions import Excuse, Fault
 from tests.histories.narrowing import list_parts
 from tests.histories.steps import WORDS, full_name
 
@@ -95,10 +95,11 @@ class Guests:
         if any(route.filter or route.beside or not route.asks for route in routes):
             return True
         for ask in case.asks:
-            has_sign = ask.is_unclear or ask.is_unmet or ask.loses_filter or ask.outdated
+            has_sign = case.record.excuse(Fault.SIGN_STOPS_HOST, applies=ask.loses_filter)
+            is_unsure = has_sign or ask.is_unclear or ask.is_unmet or ask.outdated
             has_default_login = case.settings.get("defaultLogin") and not ask.door.has_login
             # A mistake beside a Gateway's annotations, or a Gateway that admits no route.
-            if has_sign or has_default_login or (ask.gateway and ask.is_flawed):
+            if is_unsure or has_default_login or (ask.gateway and ask.is_flawed):
                 return True
             # An `allow` of a Gateway does not skip the login of its route, or the reverse.
             if tenants.on_gateway(ask.gateway) and ask.door.rules:

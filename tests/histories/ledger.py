@@ -18,7 +18,7 @@ from tests.histories.doors import (
     Door,
     admitted,
 )
-from tests.histories.exceptions import Excuse
+from tests.histories.exceptions import Excuse, Fault
 
 # What the list of Pangolin shows, so that each run reads it.
 LISTED = frozenset({"enabled", "private", "sso", "whitelist", "certificate", *LOCKS})
@@ -26,6 +26,11 @@ _ONLY_FOR = {
     Excuse.SSO_FOR_WHITELIST: ADMINS,
     Excuse.MADE_PRIVATE: frozenset(it for it, who in VISITS.items() if who.client),
 }
+
+
+def _loses_entry(part, old, new):
+    is_list = part in ("roles", "users", "whitelist", "rules") and None not in (old, new)
+    return is_list and bool(set(old) - set(new))
 
 
 @dataclass
@@ -136,7 +141,9 @@ class Record:
             # pic keeps a login that it finds, so it may put that back too.
             is_own = part in self.named or (part, value) in (("sso", False), ("enabled", True))
             is_own = is_own and not self._is_cut(part, before, after)
-            if self.excuse(Excuse.REPAIRED, applies=is_of_pic and is_own):
+            is_swapped = _loses_entry(part, getattr(before, part), value)
+            excuse = Fault.RETURNS_TO_LIST if is_swapped else Excuse.REPAIRED
+            if self.excuse(excuse, applies=is_of_pic and is_own):
                 self.approved[part].add(value)
             else:
                 self.unread.setdefault(part, set()).update(self.approved[part])
