@@ -130,15 +130,17 @@ class Guests:
             return NOBODY
         old, guests = before.lives[0].door, before.visits
         # The old sources are those that a killed run has noted in the register.
-        for ask in self._attempted.get(case.host, ()):
-            guests &= admitted(ask.door)
+        attempted = [ask.door for ask in self._attempted.get(case.host, ())]
+        for door in attempted:
+            guests &= admitted(door)
         now = sight.lives[0].door if sight.lives else old
         for ask in case.asks:
             guests &= admitted(ask.door)
             # Each annotation is judged alone, and `revocations` checks an edited list of rules.
-            if ask.door.rules != old.rules:
-                guests &= admitted(ask.door.but(rules=now.rules))
-                guests &= admitted(old.but(rules=now.rules))
+            for door in (old, *attempted):
+                if ask.door.rules != door.rules:
+                    guests &= admitted(ask.door.but(rules=now.rules))
+                    guests &= admitted(door.but(rules=now.rules))
             if now.blocked and not set(old.rules) <= set(ask.door.rules):
                 return NOBODY
         return guests
