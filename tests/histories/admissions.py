@@ -6,13 +6,14 @@ names. No approval and no setting excuses that, so the ledger has no say here.
 1. A former or shared name keeps a member who is on the list of the host, or of the host that the
    source had before. It brings nobody back.
 2. A part that no annotation names may stay as it was before the run, and a lock follows its Secret.
-3. The sources of one host may each contribute a part.
+3. The sources of one host may each contribute a part. But if one of them asks for SSO alone, a new
+   host gets no other kind of login.
 """
 
 from collections import defaultdict
 from itertools import product
 
-from tests.histories.doors import LOCKS, OF_TENANTS, Door, admitted, in_words
+from tests.histories.doors import LOCKS, OF_TENANTS, OPEN, Door, admitted, in_words
 from tests.histories.exceptions import Excuse
 from tests.histories.ledger import asked_doors
 from tests.histories.steps import WORDS, full_name
@@ -20,6 +21,7 @@ from tests.histories.steps import WORDS, full_name
 INVARIANT = 12
 SYMPTOM = "a run admits a visitor whom no present annotation admits"
 _MEMBERS = ("roles", "users")
+_OTHER_LOGINS = (*LOCKS, "whitelist")
 
 
 def _list_values(doors):
@@ -39,6 +41,11 @@ def _drop_admitted(visits, values):
         if not visits:
             break
     return visits
+
+
+def _asks_for_sso_alone(ask):
+    is_plain = not (ask.is_flawed or ask.gateway or ask.door.but(sso=False).has_login)
+    return is_plain and ask.door.sso
 
 
 def _keep_members(asks, values):
@@ -108,6 +115,10 @@ class Admissions:
         if own:
             unnamed -= frozenset.intersection(*(ask.named for ask in own))
         values = self._list_asked(asks, found) | {pair for pair in found if pair[0] in unnamed}
+        if not found and any(map(_asks_for_sso_alone, own)):
+            # The other source's door has no SSO, which without its own login would admit anyone.
+            values = {pair for pair in values if pair[0] not in (*_OTHER_LOGINS, "sso")}
+            values |= {("sso", True), *((part, getattr(OPEN, part)) for part in _OTHER_LOGINS)}
         visits = _drop_admitted(visits, self._rotate_locks(values))
         for excuse, excused in self._list_excused(case, hosts, found, held, is_done=is_done):
             if visits and excused:

@@ -8,6 +8,7 @@
 """
 
 from tests.histories import serving, strange_keys
+from tests.histories.asks import MISSPELT_KEYS
 from tests.histories.doors import HAND, NOBODY, OPEN, STRANGERS, admitted, in_words
 from tests.histories.exceptions import Excuse, Fault
 from tests.histories.narrowing import list_parts
@@ -135,7 +136,7 @@ class Guests:
             guests &= admitted(door)
         now = sight.lives[0].door if sight.lives else old
         for ask in case.asks:
-            guests &= admitted(ask.door)
+            guests &= self._find_promised(case.host, ask.door)
             # Each annotation is judged alone, and `revocations` checks an edited list of rules.
             for door in (old, *attempted):
                 if ask.door.rules != door.rules:
@@ -144,6 +145,13 @@ class Guests:
             if now.blocked and not set(old.rules) <= set(ask.door.rules):
                 return NOBODY
         return guests
+
+    def _find_promised(self, host, door):
+        """Return whom a door admits, less the administrators whom a misspelt key may let in."""
+        sources = map(self._tenants.ingresses.get, self._tenants.asking(host))
+        has_misspelt_key = any(MISSPELT_KEYS.keys() & annotations for annotations in sources)
+        other = door.but(sso=False)
+        return admitted(other if has_misspelt_key and other.has_login else door)
 
     def _must_return(self, case, *, is_held):
         """Say whether a deleted host has to return at once, as only further members are held."""
