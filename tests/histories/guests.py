@@ -167,8 +167,9 @@ class Guests:
         """Say whether the manual lets pic block or remove a host that waits."""
         tenants, old = self._tenants, before.lives[0].door
         asking = tenants.asking(case.host)
-        # The route has had a filter, which may have been its login.
-        if is_held and (not tenants.filters.keys().isdisjoint(asking) or tenants.beside):
+        # A route has had a filter, which may have been its login, also if the route is gone.
+        has_asked = any(case.host in tenants.asked.get(route, ()) for route in tenants.filters)
+        if is_held and (has_asked or tenants.beside):
             return True
         if any(tenants.has_forbidden_address(it, case.settings) for it in asking):
             return True

@@ -165,6 +165,14 @@ def test_a_host_that_is_kept_loses_the_roles_that_a_failed_write_was_to_end(stac
     assert (stack.door().sso, stack.door().roles) == (False, set())
 
 
+def test_a_host_that_is_kept_loses_the_roles_of_a_last_login_whose_end_has_failed(stack):
+    stack.up(Apply("red/a", {"sso-roles": "Devs"}))
+    stack.up(Apply("red/a"), code=8)
+    stack.do(Fail(1, 400), Up(acknowledge="a"))
+    stack.up(Backend("red", exists=False))
+    assert (stack.door().sso, stack.door().roles) == (False, set())
+
+
 def test_a_renamed_role_keeps_its_members_and_its_new_name_does_not_wait(stack):
     stack.up(Apply("red/a", {"sso-roles": "Devs, Ops"}))
 
