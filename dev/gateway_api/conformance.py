@@ -31,8 +31,9 @@ class Verdict(StrEnum):
 
     Attributes:
         RIGHT: It reaches the expected Service and path, or nothing where the test expects 404.
-        REFUSED: pic does not expose the host, and a warning names it.
-        WARNED: The test expects a timeout. pic exposes the host without it, and warns.
+        REFUSED: pic does not expose the host or the path, and a warning names the host.
+        WARNED: The test expects a timeout, or another Service for a header. pic exposes the path
+            without that, and warns.
     """
 
     RIGHT = "right"
@@ -107,10 +108,17 @@ def judge(plan: Plan, request: Expectation) -> tuple[Verdict, str]:
     ]
     pool = answering(targets, request.path)
     reasons = sorted(it.reason for it in plan.notices if _names(it, request.host))
-    if _is_right(pool, request) and Reason.ROUTE_UNSUPPORTED not in reasons:
+    has_unsupported_rule = Reason.ROUTE_UNSUPPORTED in reasons
+    is_answered = not all(backend.is_closed for backend in pool)
+    if has_unsupported_rule and not is_answered:
+        return Verdict.REFUSED, Reason.ROUTE_UNSUPPORTED
+    if _is_right(pool, request):
         return Verdict.RIGHT, ""
     if reasons and not targets:
         return Verdict.REFUSED, reasons[-1]
+    # A further rule for a header, as for a canary, leaves the path to the rule without one.
+    if has_unsupported_rule and request.has_header and request.status == 200:
+        return Verdict.WARNED, Reason.ROUTE_UNSUPPORTED
     if request.status == 504 and Reason.TARGET_CANNOT in reasons:
         return Verdict.WARNED, Reason.TARGET_CANNOT
     return Verdict.WRONG, f"{request.host}{request.path}"

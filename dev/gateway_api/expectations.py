@@ -20,6 +20,7 @@ class Expectation(NamedTuple):
         rewritten: The path that the backend sees; empty if the test does not say.
         revoked: Whether the test has deleted its ReferenceGrant by then.
         port: The port in its Host header; 0 for none.
+        has_header: Whether it sends a header, by which a route may match it.
     """
 
     gateway: str
@@ -30,6 +31,7 @@ class Expectation(NamedTuple):
     rewritten: str = ""
     revoked: bool = False
     port: int = 0
+    has_header: bool = False
 
 
 def read(source: str) -> Iterator[Expectation]:
@@ -81,6 +83,7 @@ def _expectations(block: str, before: str, default: str) -> Iterator[Expectation
             _first(r'Path: +"(.*?)"', "".join(seen)),
             "Client.Delete" in before,
             int(_first(r'Host: +"[^":]*:(\d+)', sent) or 0),
+            "Headers:" in sent,
         )
 
 
