@@ -168,7 +168,7 @@ def test_a_host_that_is_kept_loses_the_roles_that_a_failed_write_was_to_end(stac
 def test_a_host_that_is_kept_loses_the_roles_of_a_last_login_whose_end_has_failed(stack):
     stack.up(Apply("red/a", {"sso-roles": "Devs"}))
     stack.up(Apply("red/a"), code=8)
-    stack.do(Fail(1, 400), Up(acknowledge="a"))
+    stack.do(Fail(0, 400), Up(acknowledge="a"))
     stack.up(Backend("red", exists=False))
     assert (stack.door().sso, stack.door().roles) == (False, set())
 
