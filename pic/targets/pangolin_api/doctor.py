@@ -37,7 +37,7 @@ from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base import plugin_check
 from pic.targets.base.doctor_context import DoctorContext, make_error_finding
-from pic.targets.pangolin_api import doctor_audit, rules
+from pic.targets.pangolin_api import doctor_audit, needs, rules
 from pic.targets.pangolin_api import doctor_features as features
 from pic.targets.pangolin_api.client import client, naming, self_test
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts
@@ -156,7 +156,10 @@ def _check_organisation(reader: Reader, settings: Settings, raw: RawSnapshot) ->
         yield make_failure(KEY, message, exit_code=USAGE)
     else:
         yield from run_check(KEY, lambda: _check_key_permissions(reader, ours))
-        yield from doctor_audit.check_audit_permissions(reader, resources)
+        used = needs.list_used_parts(raw) | (
+            {"private"} if needs.find_needs(raw).private else set()
+        )
+        yield from doctor_audit.check_audit_permissions(reader, resources, ours, used)
     yield _check_members(reader)
     sites_finding = _check_sites(sites, settings)
     yield sites_finding

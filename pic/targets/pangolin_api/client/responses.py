@@ -36,6 +36,8 @@ _LABELS = {
     "setResourceWhitelist": "Set Resource Email Whitelist",
     "setResourceHeaderAuth": "Set Header Authentication",
 }
+# Pangolin 1.19 checks this action, but its dashboard has no box for it.
+_OFFERED_FROM = {"getResourcePolicy": "1.20"}
 _REMEDIES = {
     FailureClass.RATE_LIMITED: ". Wait before the next run",
     FailureClass.TEMPORARY: ". See the log of Pangolin, and run pic again",
@@ -196,6 +198,8 @@ def make_permission_error(action: str) -> PangolinError:
         f"the key in {wording.name_api_key()} lacks the permission {action}."
         f' Tick "{format_action_label(action)}" for the key {wording.KEY_PAGE}'
     )
+    if action in _OFFERED_FROM:
+        remedy += f". The dashboard offers it from Pangolin {_OFFERED_FROM[action]} on"
     return RejectedError(remedy, kind=FailureClass.AUTH)
 
 
