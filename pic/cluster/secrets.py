@@ -70,7 +70,7 @@ def read_credential(transport: Transport, stamp: Stamp, credential: str) -> Logi
     """
     secret, data = _fetch_secret(transport, stamp.namespace, stamp.name)
     if secret.problem:
-        raise SecretError(secret.problem)
+        raise SecretError(f"{secret.problem}. {secret.advice}")
     if (secret.uid, secret.version) != (stamp.uid, stamp.version):
         raise SecretError(
             f"the Secret {stamp.secret} changed after this run made its plan. Run pic again"
@@ -94,11 +94,8 @@ def _fetch_secret(transport: Transport, namespace: str, name: str) -> tuple[Secr
             body = transport.get(f"/api/v1/namespaces/{namespace}/secrets/{name}")
     except StatusError as error:
         if error.status == 403:
-            problem = (
-                f"pic may not read {what}. Ask the platform team to grant pic the verb get on"
-                f" secrets in {namespace}"
-            )
-            return Secret(problem=problem, is_forbidden=True), {}
+            advice = f"Ask the platform team to grant pic the verb get on secrets in {namespace}"
+            return Secret(problem=f"pic may not read {what}", advice=advice, is_forbidden=True), {}
         if error.status != 404:
             return _make_unread_secret(what, f"status {error.status}"), {}
     except ClusterError:
@@ -106,13 +103,13 @@ def _fetch_secret(transport: Transport, namespace: str, name: str) -> tuple[Secr
     metadata = get_map(body, "metadata")
     if get_map(metadata, "labels").get(LABEL) != "true":
         # One text for both, or the right to write an Ingress would tell which Secrets exist.
-        problem = (
-            f'{what} does not exist, or lacks the label {LABEL}: "true". Create it if it is'
-            f" missing, and label it: kubectl label secret {name} --namespace"
+        problem = f'{what} does not exist, or lacks the label {LABEL}: "true"'
+        advice = (
+            f"Create it if it is missing, and label it: kubectl label secret {name} --namespace"
             f" {namespace} {LABEL}=true. If a controller writes the Secret,"
-            f" see {wording.format_command('help')} access"
+            f" see {wording.format_command('help')} access-reference"
         )
-        return Secret(problem=problem), {}
+        return Secret(problem=problem, advice=advice), {}
     data = get_map(body, "data")
     flaws = {
         credential: f"{what} has no usable {CREDENTIALS[credential]}: {found}"
@@ -133,10 +130,8 @@ def _fetch_secret(transport: Transport, namespace: str, name: str) -> tuple[Secr
 
 
 def _make_unread_secret(what: str, response: str) -> Secret:
-    return Secret(
-        problem=f"{what} could not be read, because the API server gave {response}. The next run"
-        " tries again"
-    )
+    problem = f"{what} could not be read, because the API server gave {response}"
+    return Secret(problem=problem, advice="The next run tries again", is_unread=True)
 
 
 def _find_flaws(data: Raw, keys: Sequence[str]) -> Iterator[str]:

@@ -1,7 +1,7 @@
 """Holds the rows of a status, builds them from an operator's objects, and renders them. No I/O."""
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field, replace
 
 from pic.cluster import readiness
@@ -14,8 +14,16 @@ from pic.core.text import (
 )
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.ports import HostOrPort
-from pic.model.problems import HostProblem, Link, ReadyState, Risk, choose_worst_state
+from pic.model.problems import (
+    HostProblem,
+    Link,
+    ReadyState,
+    Risk,
+    choose_worst_state,
+    list_cause_problems,
+)
 from pic.model.resources import LiveResource
+from pic.model.troubles import Cause, Trouble
 from pic.planning.ownership.owner_kinds import OWN_KINDS, Ownership
 from pic.planning.sources.paths import choose_served_path
 from pic.report.layout.message_table import MessageRow, is_too_wide, render_rows
@@ -50,7 +58,6 @@ class StatusRow(HostOrPort):
         sites: Each site of a host that has several, with its state, such as `offline`.
         is_direct: Whether the host is in Pangolin itself, so that no object has `name`.
         problems: The details behind `readiness` and `message`, in the order of `HostProblem.order`.
-            A status that an earlier release has published has only those two fields.
         owners: The namespaces that own the host. Behind a Gateway, `namespace` is the Gateway's.
         knowledge: How pic knows its `access` and its `paths`, each by its least certain part.
         age: The seconds since the oldest part was read; 0 for just now, or if pic cannot say.
@@ -114,10 +121,33 @@ class StatusRow(HostOrPort):
             problems=tuple(problems),
         )
 
+    def with_troubles(self, troubles: Sequence[Trouble]) -> StatusRow:
+        """Return the row with one problem for each cause of some troubles, which it may have."""
+        problems = list(self.problems)
+        for trouble in troubles:
+            for cause, new in zip(trouble.causes, list_cause_problems(trouble), strict=True):
+                same = [
+                    it for it in problems if cause in (it.cause, it.repeats and it.repeats.cause)
+                ]
+                # A gap says more than the forecast of its block, because it has a risk.
+                known = max(same, key=lambda problem: problem.risk is not Risk.NONE, default=None)
+                problems = [problem for problem in problems if problem not in same]
+                problems.append(known.with_trouble(trouble, cause) if known else new)
+        base = replace(self, readiness=ReadyState.READY, problems=()) if self.problems else self
+        return base.with_problems(*problems)
+
+    @property
+    def troubles(self) -> list[Trouble]:
+        """The troubles of its problems, each once."""
+        return list(dict.fromkeys(problem.part_of for problem in self.problems if problem.part_of))
+
     @property
     def risks(self) -> tuple[HostProblem, ...]:
-        """The problems of a protection that is asked for, and not in force or not verifiable."""
-        return tuple(problem for problem in self.problems if problem.risk is not Risk.NONE)
+        """The problems of a protection that is asked for, and not in force or not verifiable.
+
+        An accepted one is left out.
+        """
+        return tuple(it for it in self.problems if it.risk is not Risk.NONE and not it.is_accepted)
 
     @property
     def key(self) -> tuple[str, str]:
@@ -218,13 +248,14 @@ def build_object_row(live: OperatorObject, raw: Raw) -> StatusRow:
     )
 
 
-def format_report(
+def format_report(  # noqa: PLR0913 - the report, and how to show it
     report: StatusReport,
     width: int = 0,
     none: str = NONE_LIVE,
     *,
     whole: bool = False,
     waiting: Mapping[str, str] = {},
+    troubles: Sequence[Trouble] = (),
 ) -> str:
     """Return the rows as a table, with the messages below each host.
 
@@ -234,6 +265,7 @@ def format_report(
         none: The text for a report without rows.
         whole: Whether the messages are pic's own, which end in a remedy and are not cut.
         waiting: The label `held` or `kept`, for each host that is so.
+        troubles: Their causes are left out, because the report shows them elsewhere.
     """
     if not report.rows:
         return none
@@ -252,7 +284,8 @@ def format_report(
         {title: cell for title, cell in row.items() if is_shown.get(title, True)} for row in every
     ]
     for row, line in zip(report.rows, cells, strict=True):
-        if notes := ", ".join(filter(None, (waiting.get(row.host), row.caveat))):
+        accepted = "accepted" if any(problem.is_accepted for problem in row.problems) else ""
+        if notes := ", ".join(filter(None, (waiting.get(row.host), accepted, row.caveat))):
             line["STATE"] += f" ({notes})"
     urls = ""
     if is_too_wide(cells, width):
@@ -266,8 +299,9 @@ def format_report(
         )
     is_unchecked = any(row.access and not row.is_direct for row in report.rows)
     caveat = _UNCHECKED if is_unchecked and not whole else ""
+    cited = {(trouble.host, cause) for trouble in troubles for cause in trouble.causes}
     rows = [
-        MessageRow(line, _list_messages(row, whole=whole))
+        MessageRow(line, _list_messages(row, cited, whole=whole))
         for row, line in zip(report.rows, cells, strict=True)
     ]
     return "\n\n".join(filter(None, (render_rows(rows, width), urls, caveat)))
@@ -288,18 +322,20 @@ def _format_cells(row: StatusRow) -> dict[str, str]:
     }
 
 
-def _list_messages(row: StatusRow, *, whole: bool) -> list[str]:
+def _list_messages(
+    row: StatusRow, cited: Collection[tuple[str, Cause]], *, whole: bool
+) -> list[str]:
+    problems = [problem for problem in row.problems if (row.host, problem.cause) not in cited]
     if row.readiness is ReadyState.READY:
         # An operator's message about a ready object adds nothing.
-        return [format_one_line(problem.message) for problem in row.problems]
-    is_own = whole or any(
-        problem.link is not Link.RESOURCE or problem.advice for problem in row.problems
-    )
-    if not is_own:
+        return [format_one_line(problem.message) for problem in problems]
+    if not row.problems:
         return [format_short_line(row.message)]
-    # A status that an earlier release has published has only the joined message.
-    texts = [problem.text for problem in row.problems] or [row.message]
-    return list(map(format_one_line, texts))
+    is_own = whole or any(
+        problem.link is not Link.RESOURCE or problem.advice for problem in problems
+    )
+    format_line = format_one_line if is_own else format_short_line
+    return [format_line(problem.text) for problem in problems]
 
 
 def format_one_line(message: str) -> str:
@@ -335,6 +371,7 @@ def _serialise_findings(row: StatusRow) -> dict[str, object]:
             "message": problem.message,
             "advice": problem.advice or None,
             "protection": problem.risk.value or None,
+            **({"accepted": True} if problem.is_accepted else {}),
         }
         for problem in row.problems
     ]

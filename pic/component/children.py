@@ -27,7 +27,7 @@ from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.resource_types import READS_SECRETS
 from pic.report import hosts_output
 from pic.run import fingerprint, protection_findings, run_context
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import Settings
 from pic.targets.base import kubernetes
 from pic.targets.base.interface import Declarations
@@ -143,6 +143,9 @@ class Children:
             place=await self._prepare_resource_place(request.cluster, declared),
             warn=self.warn,
             info=self.info,
+            findings=protection_findings.predict_findings(final.context),
+            # The program is its user's, so a finding does not fail it.
+            fails_for_findings=False,
             fail=self.errors.append,
         )
         stack_resources.bind_hook_context(engine_pass, hooks)
@@ -150,9 +153,6 @@ class Children:
             engine_pass, declared, hooks, checks
         )
         await stack_resources.register(engine_pass, batches, hooks, checks)
-        # The program is its user's, so a finding does not fail it.
-        if findings := protection_findings.predict_findings(final.context):
-            self.warn(protection_findings.format_findings(findings, is_fact=not request.is_preview))
         await self._register_protection(request.past, declared, request.objects)
         if may_skip and writes_hosts:
             outputs |= await asyncio.to_thread(_reread_hosts_output, context, outside.environment)

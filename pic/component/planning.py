@@ -27,8 +27,8 @@ from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.unused import describe_how_to_expose
 from pic.run import pending_deletions, readers, run_context, stack_config
+from pic.run.context import RunContext
 from pic.run.readers import DetailReader
-from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings, parse
 from pic.snapshot.loose import get_map

@@ -17,7 +17,7 @@ from pic.engine.prepare.kept_resources import find_old_names
 from pic.model.names import BUCKET_TYPE, REPAIRS_ANNOTATION
 from pic.model.resource_types import PUBLIC_TYPE, RECORD_TYPE, REPAIRS
 from pic.model.resources import make_record_id
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.targets.base.interface import Declaration, Declarations, Provider
 
 _PROVIDER = "pulumi:providers:"

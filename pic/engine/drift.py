@@ -22,7 +22,8 @@ from pic.model.resources import Family, FieldChange, LiveRecord, LiveResource, R
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.report.plans.ingress_words import format_field_name, format_visible_value
-from pic.run.run_context import RunContext, read_in_detail
+from pic.run.context import RunContext
+from pic.run.run_context import read_in_detail
 from pic.run.status_checks.in_force import ExpectedAccess, find_gaps, format_first_names
 from pic.run.status_checks.written import read_deployed_access
 from pic.targets.registry import load_active_targets, load_host_target

@@ -13,6 +13,7 @@ from pic.model.access_control.rule_lists import Rules
 from pic.model.marks import EntryMark
 from pic.model.register import AccessAnnotations, Barrier, GoneBy, HostEntry
 from pic.model.resources import Record, Resource
+from pic.model.troubles import Cause
 
 
 @dataclass(frozen=True, slots=True)
@@ -161,11 +162,13 @@ class HostDecision(GuardDecision):
     Attributes:
         removed_access: The access of a live resource that the run deletes. The register keeps it,
             in case the host comes back.
+        causes: Why the guard blocks it, leaves it unpublished, or finds it lost. A hold is none.
     """
 
     fate: Fate
     notes: EntryNotes = NO_NOTES
     removed_access: AccessPolicy | None = None
+    causes: tuple[Cause, ...] = ()
 
     @property
     def is_waiting(self) -> bool:

@@ -252,6 +252,11 @@ class Ingress:
     has_own_address: bool = False
 
     @property
+    def annotated_title(self) -> str:
+        """The title of the object with its annotations, which a route may inherit."""
+        return f"{self.about.title} or its Gateway" if self.route else self.about.title
+
+    @property
     def about(self) -> Ref:
         """Its name, as a notice has it."""
         return Ref(self.kind, self.namespace, self.name)

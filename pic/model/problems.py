@@ -7,6 +7,7 @@ from enum import StrEnum
 from pic.core import wording
 from pic.core.remedies import Remedy
 from pic.model.notices import Stop
+from pic.model.troubles import Cause, Effect, Trouble
 
 
 class ReadyState(StrEnum):
@@ -75,6 +76,10 @@ class HostProblem:
         reason: The reason of the notice that it stands for; empty for none.
         may_stop: Whether it can be why requests fail, even if it is no error.
         repeats: The notice or stop of the plan that says the same, so that reports show it once.
+        typed_cause: Has the facts and the source of a gap that a person can accept.
+        is_unapplied: Whether the gap is a protection that pic does not apply.
+        part_of: The trouble of which it is a cause; None if it is of none.
+        is_accepted: Whether a person has accepted that trouble. It is then only a remark.
     """
 
     link: Link
@@ -86,6 +91,41 @@ class HostProblem:
     reason: str = ""
     may_stop: bool = False
     repeats: Stop | None = field(default=None, compare=False, metadata={"restored": False})
+    typed_cause: Cause | None = field(default=None, compare=False, metadata={"restored": False})
+    is_unapplied: bool = False
+    part_of: Trouble | None = field(default=None, compare=False, metadata={"restored": False})
+    is_accepted: bool = False
+
+    @property
+    def cause(self) -> Cause:
+        """The problem as a cause. An unverified protection without facts is a failed read."""
+        known = self.typed_cause or Cause("", "", is_unread=self.risk is Risk.UNVERIFIED)
+        return replace(known, reason=self.reason, text=self.message, fix=self.advice)
+
+    @property
+    def effect(self) -> Effect:
+        """The effect of a problem that has a risk."""
+        if self.risk is Risk.UNVERIFIED:
+            return Effect.UNVERIFIED
+        return Effect.UNAPPLIED if self.is_unapplied else Effect.OPEN
+
+    def without_facts(self) -> HostProblem:
+        """Return the gap as one that nobody can accept."""
+        return replace(self, typed_cause=self.typed_cause and replace(self.typed_cause, facts=()))
+
+    def with_trouble(self, trouble: Trouble, cause: Cause) -> HostProblem:
+        """Return the problem as the given cause of a trouble."""
+        return replace(
+            self,
+            readiness=ReadyState.READY if trouble.is_accepted else self.readiness,
+            message=cause.text,
+            advice=self.advice or cause.fix,
+            reason=cause.reason,
+            repeats=Stop(cause.reason, cause.text),
+            may_stop=self.may_stop or trouble.is_accepted,
+            part_of=trouble,
+            is_accepted=trouble.is_accepted,
+        )
 
     @property
     def state(self) -> State:
@@ -116,6 +156,18 @@ def make_not_in_force(message: str, advice: str = "") -> HostProblem:
         risk=Risk.NOT_IN_FORCE,
         advice=advice,
     )
+
+
+def make_gap(cause: Cause) -> HostProblem:
+    """Return the error that a protection is not in force, for a cause that has its facts."""
+    return replace(make_not_in_force(cause.text, cause.fix), reason=cause.reason, typed_cause=cause)
+
+
+def list_cause_problems(trouble: Trouble) -> list[HostProblem]:
+    """Return an error for each cause of a trouble, or a remark if that is accepted."""
+    link = Link.PROTECTION if trouble.effect is Effect.BLOCKED else Link.RESOURCE
+    error = HostProblem(link, ReadyState.ERROR, "")
+    return [error.with_trouble(trouble, cause) for cause in trouble.causes]
 
 
 def make_unverified(message: str) -> HostProblem:

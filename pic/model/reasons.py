@@ -521,7 +521,7 @@ class Reason(StrEnum):
         "The sources of an exposed host have closed or dropped each path that it served, for"
         " example because a ReferenceGrant was deleted. pic blocks the host, and keeps its resource"
         " and its backends. pic status fails until a path serves again.",
-        "Correct or approve what the other warnings of the host name, which ends the block. If the"
+        "Correct or approve what closes its paths, which ends the block. If the"
         " host should go, delete its Ingress or route.",
     )
     NO_PATHS = _declare_warning(

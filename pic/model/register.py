@@ -27,7 +27,7 @@ from pic.model.published import Known
 
 # Raise this number when a release stores what the one before would lose or misread, and add a
 # migration to `pic.snapshot.register`. Buckets of the formats 1 to 11 have no number.
-FORMAT = 12
+FORMAT = 13
 BUCKETS = "0123456789abcdef"
 # Stands in place of a digit for the ConfigMap of `Register.known`.
 ORGANISATION = "org"
@@ -471,6 +471,24 @@ type AnyEntry = HostEntry | RecordEntry
 
 
 @dataclass(frozen=True, slots=True)
+class AcceptedFacts:
+    """What a person has accepted of the findings of one host.
+
+    It is no part of `HostEntry`, because a refused host has none, and may have a finding.
+
+    Attributes:
+        facts: The hash of each accepted fact that no run has yet read to be gone.
+        serial: Rises with each acceptance, so that a digest works once. It outlasts the facts.
+    """
+
+    facts: frozenset[str] = frozenset()
+    serial: int = 0
+
+
+NO_ACCEPTANCE = AcceptedFacts()
+
+
+@dataclass(frozen=True, slots=True)
 class Bucket:
     """A sixteenth of the register, which is one ConfigMap.
 
@@ -480,6 +498,7 @@ class Bucket:
         pihole: The URL of the Pi-hole that has its records; empty if it is unknown.
         format: `FORMAT`, since older buckets are migrated when they are read. It is higher if a
             later release has written the bucket.
+        acceptances: What is accepted at each of its hosts.
     """
 
     stack_id: str = ""
@@ -487,6 +506,7 @@ class Bucket:
     serial: int = 0
     pihole: str = ""
     format: int = FORMAT
+    acceptances: Mapping[str, AcceptedFacts] = frozendict()
 
 
 class RegisterStatus(StrEnum):
@@ -530,14 +550,20 @@ class Register:
             return (*self.buckets, ORGANISATION)
         return tuple(self.buckets)
 
+    @property
+    def acceptances(self) -> dict[str, AcceptedFacts]:
+        """What is accepted at each host."""
+        buckets = self.buckets.values()
+        return {host: known for bucket in buckets for host, known in bucket.acceptances.items()}
+
     def is_from_elsewhere(self, digit: str, cluster_id: str) -> bool:
         """Say whether a bucket was written in another cluster; False if either id is unknown."""
         written_in = self.buckets[digit].cluster_id
         return bool(written_in and cluster_id) and written_in != cluster_id
 
     def group_by_bucket(self) -> dict[str, list[AnyEntry]]:
-        """Return the entries of each bucket that has any, by its digit; hosts come first."""
-        buckets: dict[str, list[AnyEntry]] = {}
+        """Return the entries of each bucket that is not empty, by its digit; hosts come first."""
+        buckets: dict[str, list[AnyEntry]] = {choose_bucket(host): [] for host in self.acceptances}
         entries: list[AnyEntry] = [*self.hosts.values(), *self.records.values()]
         for entry in entries:
             buckets.setdefault(choose_bucket(entry.host), []).append(entry)

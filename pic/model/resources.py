@@ -31,6 +31,7 @@ from pic.model.resource_types import (
     KIND,
 )
 from pic.model.spec import Spec, TunnelRef
+from pic.model.troubles import Cause
 
 
 @dataclass(frozen=True, slots=True)
@@ -279,7 +280,8 @@ class Resource(HostOrPort):
         has_default_login: Whether only `pic:defaultLogin` gives it a login.
         waiting_backends: The backends that the live host has while this change waits
             (`closed_paths`). It is None if they all stay, and empty if no path may serve.
-        invalid_block: The source whose invalid `block-access` is the only cause to block it.
+        invalid_block: The source whose invalid `block-access` is the only cause to block it, and
+            that cause.
         imposed: The mark for a login or a block that no owner asks for (`guard.imposed_marks`).
     """
 
@@ -304,7 +306,7 @@ class Resource(HostOrPort):
     has_default_login: bool = field(default=False, compare=False)
     former_names: tuple[FormerName, ...] = field(default=(), compare=False)
     waiting_backends: tuple[Backend, ...] | None = field(default=None, compare=False)
-    invalid_block: Ref | None = field(default=None, compare=False)
+    invalid_block: tuple[Ref, Cause] | None = field(default=None, compare=False)
     imposed: frozenset[FlagMark] = field(default=frozenset(), compare=False)
 
     @property

@@ -9,6 +9,7 @@ from pic.model.access_control.policy import AccessPolicy
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Notice, Problem, Ref, Stop
 from pic.model.resources import LiveResource, Record, Resource
+from pic.model.troubles import Cause
 
 
 class RefusedClaim(NamedTuple):
@@ -30,7 +31,7 @@ def group_refusals_by_source(refusals: Iterable[RefusedClaim]) -> dict[Key, dict
     return stops
 
 
-class Cause(NamedTuple):
+class RemovalCause(NamedTuple):
     """Why a host, a DNS record or a protection is removed.
 
     Attributes:
@@ -62,19 +63,19 @@ class RequestedAccess(NamedTuple):
     rule_conflict: Problem | None = None
     is_complete: bool = True
     no_sso: bool = False
-    unsure_signs: tuple[Stop, ...] = ()
+    unsure_signs: tuple[Cause, ...] = ()
 
 
 class ProtectionRequest(NamedTuple):
     """A source that asks to keep strangers out of a host.
 
     Attributes:
-        cause: The clause after "because", in case pic has to block or refuse the host.
+        cause: What is wrong, in case pic has to block or refuse the host.
         coverage: How much of the host the source wants protected.
     """
 
     source: Ref
-    cause: str
+    cause: Cause
     coverage: Coverage = Coverage.WHOLE
 
     def is_met_by(self, policy: AccessPolicy) -> bool:
@@ -100,11 +101,11 @@ class Narrowed(NamedTuple):
 
     Attributes:
         block_cause: Why pic cannot write an access that keeps them out, so that the host needs a
-            block; empty if it can.
+            block; None if it can.
     """
 
     resource: Resource
-    block_cause: str
+    block_cause: Cause | None
 
 
 class HostNarrower(Protocol):
@@ -131,6 +132,7 @@ class Desired:
         refused_hosts: The hosts that sources ask for and do not get.
         refused_records: The same for DNS records.
         obstacles: Why a claimed host keeps its live form or has no resource, by host.
+        mistakes: All causes for that, and a conflict of the host's rules, by host.
         conflicts: The hosts that a source asks for, although they have another owner.
         foreign_records: The requested hosts for which another client has made a DNS record.
         unread_lists: Why pic could not read each list of Pangolin that a host needs.
@@ -154,7 +156,7 @@ class Desired:
         readable_sources: The sources that decide the access of each host, if none has an error.
         claimants: Who wins each claimed host.
         unclear_requirements: The hosts whose `require-login` is only invalid or misspelt.
-        invalid_sso: The mistake of each claimed host whose `sso` is neither true nor false.
+        invalid_sso: The mistakes of each claimed host whose `sso` is neither true nor false.
         narrowers: One for the target of the hosts; empty if there is none, or it has not answered.
     """
 
@@ -165,6 +167,7 @@ class Desired:
     refused_hosts: tuple[RefusedClaim, ...] = ()
     refused_records: tuple[RefusedClaim, ...] = ()
     obstacles: Mapping[str, Stop] = frozendict()
+    mistakes: Mapping[str, tuple[Cause, ...]] = frozendict()
     conflicts: frozenset[str] = frozenset()
     foreign_records: frozenset[str] = frozenset()
     unread_lists: tuple[str, ...] = ()
@@ -181,13 +184,13 @@ class Desired:
     perhaps_wanted: frozenset[str] = frozenset()
 
     requested_access: Mapping[Key, RequestedAccess] = frozendict()
-    removal_reasons: Mapping[Key, Cause] = frozendict()
-    widening_reasons: Mapping[str, Cause] = frozendict()
+    removal_reasons: Mapping[Key, RemovalCause] = frozendict()
+    widening_reasons: Mapping[str, RemovalCause] = frozendict()
     protection_requests: Mapping[str, ProtectionRequest] = frozendict()
     readable_sources: Mapping[str, Sequence[Key]] = frozendict()
     claimants: Mapping[str, Claimants] = frozendict()
     unclear_requirements: frozenset[str] = frozenset()
-    invalid_sso: Mapping[str, Stop] = frozendict()
+    invalid_sso: Mapping[str, tuple[Cause, ...]] = frozendict()
     narrowers: tuple[HostNarrower, ...] = field(default=(), compare=False, repr=False)
 
     def __or__(self, other: Desired) -> Desired:

@@ -90,15 +90,25 @@ def choose_details_to_read(
     minimum = _choose_minimum_level(read_options.mode, is_deep_read_due=bool(listed.due))
     rows = {row.id: row for row in listed.resources}
     hosts = _PlannedHosts(plan, memory)
+    accepted_hosts = {
+        host
+        for host, known in memory.acceptances.items()
+        if known.facts and read_options.mode is not ReadMode.DECLARE
+    }
     questions = []
     for live in (live for live in snapshot.live if live.pangolin_id in rows):
         level = read_options.resources.get(live.pangolin_id, DetailLevel.LIST)
+        # Every deployment has to see whether an accepted finding is gone.
+        has_accepted = live.host in accepted_hosts
         # The resource is ours, or this run takes it over.
         if memory.classify_owner(live) in USABLE:
             level = max(level, hosts.choose_detail_level(live))
             if live.pangolin_id not in read_options.settled:
                 level = _raise_level_for_mode(max(level, minimum), read_options.mode, live, plan)
-        elif read_options.mode.sees_access and may_concern_stack(live, memory):
+            level = (
+                _raise_level_for_mode(level, ReadMode.ACCESS, live, plan) if has_accepted else level
+            )
+        elif (has_accepted or read_options.mode.sees_access) and may_concern_stack(live, memory):
             level = DetailLevel.WHOLE
         # The lower levels read only protection. The list shows all of it for a port or a private
         # host, and a run that only declares hosts need not confirm it.

@@ -7,16 +7,17 @@ report says it on its own, and the run that makes it fails.
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from pic.core.text import format_first_names
 from pic.model.host_status import PlanState
 from pic.model.ingress import Key
 from pic.model.names import SERVICE
-from pic.model.notices import MOST_HOSTS, NO_STOP, Ignored, Notice, Reason, Ref, Stop
+from pic.model.notices import MOST_HOSTS, NO_STOP, Ignored, Notice, Reason, Ref, Stop, make_loss
 from pic.model.plan import Plan
 from pic.model.register import hash_source
 from pic.model.resources import LiveResource
+from pic.model.troubles import Effect
 from pic.planning import member_losses
 from pic.planning.desired import Desired
 from pic.planning.host_statuses import select_faults
@@ -49,10 +50,19 @@ def find_losses(request: PlanRequest, desired: Desired, plan: Plan) -> Losses:
         clauses[live.key].append(_describe_refusals(source, stops))
         if live.host not in plan.hosts:
             notices.append(_make_host_notice(live.host, source, stops))
+    mistyped = {notice.host for notice in plan.notices if notice.effect is Effect.LOCKED_OUT}
     for slip in member_losses.find_slips(request, desired, plan, removed):
         cause = desired.obstacles.get(slip.host, NO_STOP)
-        cure = _advise_cure(cause) if slip.is_kept_out else _CORRECT_LIST
-        notices.append(_make_notice(cause, slip.source, f"{slip.message}. {cure}", slip.host))
+        notice = make_loss(_choose_reason(cause), slip.source, slip.host, slip.loss, _CORRECT_LIST)
+        if slip.is_kept_out:
+            notice = _make_loss_for_error(cause, slip.source, slip.host, slip.loss)
+        elif slip.of_roles:
+            of_roles = replace(notice.stop.cause, reason=Reason.MISTYPED_ROLES)
+            if slip.host in mistyped:
+                # The mistyped role is a cause of its own, which names the role and the fix.
+                of_roles = replace(of_roles, text=f"it {slip.of_roles} with this edit", fix="")
+            notice = replace(notice, typed_cause=of_roles)
+        notices.append(notice)
     return Losses(notices, {key: "; ".join(sorted(found)) for key, found in clauses.items()})
 
 
@@ -81,11 +91,9 @@ def _list_class_notices(
             continue
         for live in removed.get(hash_source(source.about), ()):
             if live.host not in plan.hosts:
-                message = (
-                    f"{live.host} goes offline, because pic ignores {source.about.title} for its"
-                    f" {stop.message}"
-                )
-                yield _make_notice(Stop(Reason.OBJECT_IGNORED), source.about, message, live.host)
+                loss = f"goes offline, because pic ignores its source for its {stop.message}"
+                fix = "Correct the class"
+                yield make_loss(Reason.OBJECT_IGNORED, source.about, live.host, loss, fix)
 
 
 def _list_refused_successors(
@@ -126,22 +134,21 @@ def _describe_refusals(source: Ref, stops: Mapping[str, Stop]) -> str:
 
 def _make_host_notice(host: str, source: Ref, stops: Mapping[str, Stop]) -> Notice:
     cause = stops[min(stops)]
-    message = (
-        f"{host} goes offline, and pic refuses {_format_hosts(stops)}, which {source.title}"
-        f" asks for instead. {_advise_cure(cause)}"
+    loss = (
+        f"goes offline, and pic refuses {_format_hosts(stops)}, which its source asks for instead"
     )
-    return _make_notice(cause, source, message, host)
+    return _make_loss_for_error(cause, source, host, loss)
 
 
-def _make_notice(cause: Stop, source: Ref, message: str, host: str) -> Notice:
-    reason = next((known for known in Reason if known == cause.reason), Reason.INVALID_ANNOTATION)
-    return Notice(reason, source, message, host, urgent=True, ends_with_run=True, is_loss=True)
+def _choose_reason(cause: Stop) -> Reason:
+    return next((known for known in Reason if known == cause.reason), Reason.INVALID_ANNOTATION)
 
 
-def _advise_cure(cause: Stop) -> str:
-    if cause.message:
-        return f"Undo the edit, or correct this: {cause.message}"
-    return "Undo the edit, or correct what the other warnings name"
+def _make_loss_for_error(error: Stop, source: Ref, host: str, loss: str) -> Notice:
+    """Return a loss whose message quotes its error. A report has the error as a warning."""
+    fix = "Undo the edit, or correct the mistake that prevents this"
+    notice = make_loss(_choose_reason(error), source, host, loss, fix)
+    return replace(notice, message=f"{notice.message}: {error.cause}") if error.message else notice
 
 
 def _format_hosts(hosts: Iterable[str]) -> str:

@@ -38,13 +38,16 @@ class Slip(NamedTuple):
     """A list of a source that does not admit whom its author means.
 
     Attributes:
+        loss: What happens, as the words after the name of the host.
         is_kept_out: Whether its names exist, and an error of the host keeps them out.
+        of_roles: The loss without its cause, if all unknown names are roles; else empty.
     """
 
     host: str
     source: Ref
-    message: str
+    loss: str
     is_kept_out: bool = False
+    of_roles: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,6 +149,7 @@ def _find_slip(change: _Change, source: Ingress, members: Members) -> Slip | Non
     unclear = annotations.read(source.annotations, source.labels, source.namespace).unclear
     kept_out = [f"any new name in {PASSING[part]}" for part in MEMBERS if PASSING[part] in unclear]
     mistyped: list[str] = []
+    is_of_roles = True
     former_names = host.planned.former_names if host.planned else ()
     for part in (part for part in MEMBERS if part not in members.unread):
         written = written_members.read_list(source, part, members, former_names)
@@ -162,12 +166,15 @@ def _find_slip(change: _Change, source: Ingress, members: Members) -> Slip | Non
         if len(unknown) < len(written) or not _is_left_without_members(change, source, part):
             unknown = _select_added_names(change, source, part, unknown) if change.lost else []
         mistyped += (format_way_in(part, name) for name in unknown)
+        is_of_roles &= part is Part.ROLES or not unknown
 
-    loss = f"{host.id} loses {format_first_names(change.lost, MOST_HOSTS)}, and"
+    lost = f"loses {format_first_names(change.lost, MOST_HOSTS)}"
+    loss = f"{lost}, and"
     if mistyped:
-        opening = loss if change.lost else f"{host.id} has a list without any known name, so"
+        opening = loss if change.lost else "has a list without any known name, so"
         message = f"{opening} pic cannot admit {format_first_names(mistyped, MOST_HOSTS)}"
-        return Slip(host.id, source.about, f"{message}, {_UNKNOWN}")
+        of_roles = (lost if change.lost else "has no known role") if is_of_roles else ""
+        return Slip(host.id, source.about, f"{message}, {_UNKNOWN}", of_roles=of_roles)
     # Before the guard, only an error keeps a host.
     if change.lost and kept_out and host.planned and host.planned.kept:
         message = f"{loss} an error keeps out {format_first_names(kept_out, MOST_HOSTS)}"

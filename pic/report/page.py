@@ -20,6 +20,7 @@ from markupsafe import Markup
 from pic.core import wording
 from pic.core.text import make_visible
 from pic.planning.host_views import HostState
+from pic.report import troubles as words
 from pic.report.explain import exposure, history
 from pic.report.explain.exposure import ExposureReport, HostRow
 from pic.report.layout.blocks import Block
@@ -89,10 +90,12 @@ def render(shown: ExposureReport, review: Review | None = None) -> str:
         review=review,
         counts=summary.format_totals(review) if review else exposure.format_counts(shown),
         later_approval=summary.describe_later_approval(review) if review else "",
-        perhaps_removed=summary.describe_possible_removals(review) if review else "",
+        refused_on_base=summary.describe_refused_on_base(review) if review else "",
         possible_holds=possible_holds,
         stays_held=summary.STAYS_HELD,
         held=review.with_assumed_logins(_build_held_blocks(review)) if review else (),
+        would_fail=words.WOULD_FAIL,
+        findings=words.build_entries(review.failures) if review else (),
         lists=comment_lists.build_lists(review) if review else (),
         verbs=comment_lists.VERBS,
         columns=columns,

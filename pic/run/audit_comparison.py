@@ -11,7 +11,9 @@ from pic.model.access_control import unmanaged
 from pic.model.access_control.policy import Part
 from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.resource_id import ResourceId
-from pic.run.run_context import RunContext, gather_context, read_for_next_plan, with_readings
+from pic.run import acceptances, protection_findings
+from pic.run.context import RunContext
+from pic.run.run_context import gather_context, read_for_next_plan, with_readings
 
 type Readings = Mapping[ResourceId, HostReading]
 
@@ -39,7 +41,7 @@ def compare_with_audit(context: RunContext, audited: Readings) -> AuditCompariso
     the plan, and `audited` has the audit's readings.
     """
     with_audit = with_readings(context, _choose_best_readings(context, audited))
-    doubted = _find_doubted_resources(context, with_audit)
+    doubted = _find_doubted_resources(context, with_audit) | _find_accepted(with_audit)
     if not doubted:
         return AuditComparison(context, with_audit)
     # Two contexts at once would raise the watcher's peak of memory, which Python never gives back.
@@ -80,6 +82,16 @@ def _find_doubted_resources(context: RunContext, with_audit: RunContext) -> froz
         if live.pangolin_id in differing or others_changed_it:
             doubted.add(live.pangolin_id)
     return frozenset(doubted)
+
+
+def _find_accepted(with_audit: RunContext) -> frozenset[ResourceId]:
+    """Return the resources whose finding a given digest accepts. A run has to see that finding."""
+    given = with_audit.settings.given_digests
+    if not given or with_audit.snapshot.published is None:
+        return frozenset()
+    findings = protection_findings.list_findings(with_audit)
+    hosts = {finding.host for finding in acceptances.select_given(findings, given)}
+    return frozenset(live.pangolin_id for live in with_audit.snapshot.live if live.host in hosts)
 
 
 def _choose_best_readings(context: RunContext, audited: Readings) -> Readings:

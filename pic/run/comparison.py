@@ -1,24 +1,27 @@
 """Compares the cluster with and without the files of a branch, and builds the review of it."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
+from pic.model.decisions import Blocked, Unpublished
 from pic.model.files import Change, FilesRead, Unrendered
 from pic.model.notices import Notice
 from pic.model.plan import OutsideExposure, Plan
 from pic.model.register import RegisterStatus
+from pic.model.troubles import Effect, Trouble
 from pic.planning.decision_log import DecisionLog, FullDecisionLog
 from pic.planning.guard import refusals as guard
 from pic.planning.sources import unknown_class
 from pic.planning.sources.files import make_unreviewed_warning
-from pic.report.layout.blocks import Block
 from pic.report.plans import review as reviews
 from pic.report.plans.review import Review, StackRef
-from pic.run import explanation_inputs, protection_findings, readers, stack_config
+from pic.run import explanation_inputs, prediction, protection_findings, readers, stack_config
+from pic.run.context import RunContext
 from pic.run.guessed_namespaces import find_hidden_changes
-from pic.run.run_context import RunContext, gather_context
+from pic.run.run_context import gather_context
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
+from pic.run.status_checks.troubles import TroubleCollector
 from pic.settings.stack_file import PROJECT
 lazy from pic.planning.guard.findings.withdrawal import is_withdrawn_by_one_source
 
@@ -42,8 +45,8 @@ class Comparison:
     notices_before: frozenset[Notice] | None = None
     outside: tuple[OutsideExposure, ...] = ()
     hidden: tuple[Unrendered, ...] = ()
-    findings: Sequence[Block] = ()
-    outages: Mapping[str, Sequence[str]] = frozendict()
+    findings: Sequence[Trouble] = ()
+    outages: Sequence[Trouble] = ()
 
     def with_context(self, context: RunContext) -> Comparison:
         """Return the comparison with a newly planned context; `self` if the changes are equal.
@@ -54,12 +57,17 @@ class Comparison:
         context = _prepare_for_review(context, has_branch=self.notices_before is not None)
         return self if context.changes == self.context.changes else replace(self, context=context)
 
-    def with_outages(self, base_plans: Iterable[Plan]) -> Comparison:
-        """Return the comparison with the hosts that only the branch blocks by mistake."""
-        outages = protection_findings.find_new_outages(self.context, base_plans)
-        blocks = protection_findings.build_outage_blocks(outages)
-        findings = tuple(dict.fromkeys((*self.findings, *blocks)))
-        return replace(self, findings=findings, outages=outages)
+    def with_outages(self, outages: Sequence[Trouble]) -> Comparison:
+        """Return the comparison with further hosts that only the branch blocks by mistake."""
+        known = {finding.host for finding in self.findings if finding.effect is Effect.BLOCKED}
+        findings = (*self.findings, *(outage for outage in outages if outage.host not in known))
+        return replace(self, findings=findings, outages=(*self.outages, *outages))
+
+    def _offer_findings(self) -> Sequence[Trouble]:
+        """Return the findings, with a digest only if it is for what is in the cluster now."""
+        if self.notices_before is None and not _lacks_register(self.context):
+            return self.findings
+        return [replace(finding, digest="", joint_digest="") for finding in self.findings]
 
     @property
     def review(self) -> Review:
@@ -80,7 +88,7 @@ class Comparison:
         review = replace(
             review,
             explainer=explanation_inputs.build_explainer(self.context),
-            findings=self.findings,
+            findings=self._offer_findings(),
             outages=self.outages,
             hold_doubt=_explain_hold_doubt(self.context),
         )
@@ -94,14 +102,36 @@ class Comparison:
         return reviews.hide_notices(review, self.notices_before)
 
 
+def find_new_outages(context: RunContext, base_plans: Iterable[Plan]) -> list[Trouble]:
+    """Return a trouble for each host that a branch blocks by mistake, unless its base does too."""
+    down = set[str]()
+    for base in base_plans:
+        down.update(it.host for it in base.troubles if it.effect is Effect.BLOCKED)
+        fates = base.decisions.items()
+        down.update(host for host, it in fates if isinstance(it.fate, Blocked | Unpublished))
+    outages = [
+        trouble
+        for trouble in context.plan.troubles
+        if trouble.effect is Effect.BLOCKED and trouble.is_finding and trouble.host not in down
+    ]
+    if not outages:
+        return []
+    collector = TroubleCollector(prediction.assume_deployed(context))
+    judged = collector.judge(list(map(collector.complete, outages)))
+    return [trouble for trouble in judged if trouble.fails_run]
+
+
 def _explain_hold_doubt(context: RunContext) -> str:
     """Return the unknown fact on which the plan's holds depend; empty if they are certain."""
+    is_doubtful = context.plan.held and _lacks_register(context)
+    return "the register, which this review could not read" if is_doubtful else ""
+
+
+def _lacks_register(context: RunContext) -> bool:
     memory = context.memory
     # `strict` says that the stack has had a register. Pulumi's state then has a copy of it.
     is_missing = memory.strict and memory.stored.status in _UNREAD_REGISTER
-    if context.plan.held and is_missing and context.snapshot.state is None:
-        return "the register, which this review could not read"
-    return ""
+    return is_missing and context.snapshot.state is None
 
 
 def compare_branch(stack: str, config: StackConfig, sources: Sources) -> Comparison:
@@ -135,8 +165,8 @@ def compare_branch(stack: str, config: StackConfig, sources: Sources) -> Compari
         base = base_context.plan
         base_plans.append(base)
         if findings:
-            known = _predict_findings(base_context, sources)
-            findings = [finding for finding in findings if finding not in known]
+            known = {(it.host, it.causes) for it in _predict_findings(base_context, sources)}
+            findings = [it for it in findings if (it.host, it.causes) not in known]
         notices.update(base.notices)
     # The last plan is that of the target branch, if its files are known.
     hidden = list(find_hidden_changes(files, context, base))
@@ -149,12 +179,21 @@ def compare_branch(stack: str, config: StackConfig, sources: Sources) -> Compari
     comparison = Comparison(
         stack, context, frozenset(notices), proposal.outside, tuple(hidden), findings
     )
-    return comparison.with_outages(base_plans)
+    return comparison.with_outages(find_new_outages(context, base_plans))
 
 
-def _predict_findings(context: RunContext, sources: Sources) -> list[Block]:
+def _predict_findings(context: RunContext, sources: Sources) -> list[Trouble]:
     """Return the findings after a deployment. A snapshot file does not show who gets in."""
-    return [] if sources.snapshot else protection_findings.predict_findings(context)
+    if sources.snapshot:
+        return predict_from_sources(context)
+    return protection_findings.predict_findings(context)
+
+
+def predict_from_sources(context: RunContext) -> list[Trouble]:
+    """Return the findings that need no live host: those of written hosts that require a login."""
+    hosts = {resource.host for resource in context.changes.written if resource.requires_login}
+    findings = protection_findings.predict_findings(context, hosts) if hosts else ()
+    return [finding for finding in findings if finding.effect in (Effect.OPEN, Effect.UNAPPLIED)]
 
 
 def _prepare_for_review(context: RunContext, *, has_branch: bool) -> RunContext:

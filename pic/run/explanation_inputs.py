@@ -8,7 +8,7 @@ from pic.cluster import endpoint_slices
 from pic.cluster.status import StatusRow
 from pic.core.json_values import Raw
 from pic.model.endpoints import NOT_LISTED, Endpoints
-from pic.model.problems import ReadyState
+from pic.model.problems import HostProblem, ReadyState, list_cause_problems
 from pic.model.published import DetailLevel
 from pic.model.resource_id import NO_ID
 from pic.planning.decision_log import FullDecisionLog
@@ -17,12 +17,14 @@ from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.planning.explain.steps import LinkResult, downgrade_to_unchecked
 from pic.planning.guard.refusals import list_refusals
-from pic.run.run_context import RunContext, gather_context, read_in_detail
+from pic.run.context import RunContext
+from pic.run.run_context import gather_context, read_in_detail
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
 from pic.run.status_checks import records
 from pic.settings.kinds import RESOURCE, SERVICE
 lazy from pic.run import published_status
+lazy from pic.run.status_checks.troubles import TroubleCollector
 
 
 @dataclass(frozen=True)
@@ -56,7 +58,16 @@ class StackStatus:
     @cached_property
     def risky_rows(self) -> Mapping[str, StatusRow]:
         """The rows with a gap in their protection, by host. pic may not control their resource."""
-        return {row.host: row for row in self.rows.values() if row.risks}
+        return {row.host: row for row in self.rows.values() if any(it.risk for it in row.problems)}
+
+    @cached_property
+    def _offline_problems(self) -> Mapping[str, Sequence[HostProblem]]:
+        """The causes of the troubles of each host that has no row."""
+        by_host: dict[str, list[HostProblem]] = {}
+        if self.by_plan and self.context.snapshot.cluster_id:
+            for trouble in TroubleCollector(self.context).list_without_row(self.rows.values()):
+                by_host.setdefault(trouble.host, []).extend(list_cause_problems(trouble))
+        return by_host
 
     def trace_request(self, explained: Explanation) -> list[LinkResult]:
         """Return the result of each link between a visitor and a host's backend.
@@ -65,7 +76,8 @@ class StackStatus:
         not checked.
         """
         row = self.get_row(explained)
-        steps = self._chains.trace_host(explained, row.problems if row else None)
+        problems = row.problems if row else self._offline_problems.get(explained.host)
+        steps = self._chains.trace_host(explained, problems)
         return [downgrade_to_unchecked(step) for step in steps] if self.is_recorded else steps
 
     def serialise_state(self, explained: Explanation) -> Mapping[str, object] | None:

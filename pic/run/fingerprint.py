@@ -16,7 +16,7 @@ from pic.model.host_kinds import HostKind
 from pic.model.plan import Plan
 from pic.model.resources import LiveResource, Resource
 from pic.report import event_texts
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import Settings
 from pic.targets import registry as targets
 from pic.targets.base import kubernetes

@@ -13,7 +13,7 @@ from pic.model.files import Change, FilesRead, Unrendered, Urgency
 from pic.model.notices import Ending, Reason, Ref
 from pic.model.plan import Plan
 from pic.planning.classification import Action, classify_changes
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.kinds import NAMESPACE, RESOURCE
 from pic.settings.parse import Settings
 from pic.snapshot import unused

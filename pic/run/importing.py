@@ -21,8 +21,9 @@ from pic.model.snapshot import Snapshot
 from pic.model.spec import parse_site_list
 from pic.report.import_report import Entry, Import, Movability
 from pic.run import readers, stack_config
+from pic.run.context import RunContext
 from pic.run.readers import DetailReader, Reading
-from pic.run.run_context import RunContext, gather_context
+from pic.run.run_context import gather_context
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings, TargetName, parse
 from pic.settings.proxy_entries import ControllerEntry

@@ -10,7 +10,8 @@ from pic.cluster.deletions import wait_until_gone
 from pic.core.clock import Clock
 from pic.model.ingress import Deletion
 from pic.planning.sources import deletions
-from pic.run.run_context import RunContext, read_and_plan
+from pic.run.context import RunContext
+from pic.run.run_context import read_and_plan
 
 SECONDS = 10.0
 MOST_NAMED = 5

@@ -1,9 +1,11 @@
 """Calls the steps from a snapshot to a plan and its changes with a run's settings. No I/O."""
 
+from collections.abc import Mapping
 from dataclasses import replace
 
 from pic.model.notices import Ref
 from pic.model.plan import Plan
+from pic.model.register import AcceptedFacts
 from pic.model.snapshot import Snapshot
 from pic.planning import changes as comparing
 from pic.planning.changes import Changes
@@ -65,8 +67,13 @@ def _restrict_sources(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
     )
 
 
-def build_plan(config: StackConfig, snapshot: Snapshot, log: DecisionLog | None = None) -> Plan:
-    """Return the plan for a snapshot; the log gets the decisions."""
+def build_plan(
+    config: StackConfig,
+    snapshot: Snapshot,
+    log: DecisionLog | None = None,
+    acceptances: Mapping[str, AcceptedFacts] | None = None,
+) -> Plan:
+    """Return the plan for a snapshot; `registry.build_plan` describes the other arguments."""
     return targets.build_plan(
         snapshot,
         config.settings,
@@ -74,6 +81,7 @@ def build_plan(config: StackConfig, snapshot: Snapshot, log: DecisionLog | None 
         config.ownership,
         log,
         protects_only=config.protects_only,
+        acceptances=acceptances,
     )
 
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 from pic.model.register import RegisterStatus
 from pic.model.resources import LiveResource
 from pic.model.writes import NO_WRITES, Writes
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.targets import registry as targets
 
 # No reading has this id, so a new host inherits nothing from another resource.
@@ -16,7 +16,12 @@ _UNUSED_ID = 2**31 - 1
 def assume_deployed(context: RunContext) -> RunContext:
     """Return a context with the same plan, whose hosts and register are as that plan has them."""
     changes = context.changes
-    if not (changes.written or changes.removed or context.memory.writes.has_unconfirmed):
+    if not (
+        changes.written
+        or changes.removed
+        or changes.register
+        or context.memory.writes.has_unconfirmed
+    ):
         return context
     label = context.config.label
     snapshot = replace(context.snapshot, live=tuple(_predict_live_hosts(context)))

@@ -15,8 +15,9 @@ from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.run import plan_steps
+from pic.run.context import RunContext
 from pic.run.readers import Reading
-from pic.run.run_context import RunContext, fetch_published_resources, gather_context
+from pic.run.run_context import fetch_published_resources, gather_context
 from pic.run.status_checks.rows import build_checked_report
 from pic.snapshot import pangolin
 from pic.snapshot.assemble import RawSnapshot

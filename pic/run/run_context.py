@@ -5,160 +5,24 @@ the same plan for the same cluster.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 
 from pic.cluster.listing import Transport
-from pic.core import wording
-from pic.core.errors import SettingsError, TargetError
-from pic.model.access_control.policy import refuses_everyone
-from pic.model.ingress import Ingress
-from pic.model.notices import Notice
-from pic.model.plan import Plan
 from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.register import StateMemory
 from pic.model.resource_id import ResourceId
-from pic.model.resources import LiveResource, Resource
+from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot
-from pic.planning.changes import Changes
 from pic.planning.decision_log import DecisionLog
 from pic.planning.detail_levels import ReadMode, ReadOptions
-from pic.planning.doubts import select_doubts
-from pic.planning.host_statuses import count_refused_hosts
 from pic.planning.hosts import api_host
-from pic.planning.ownership.memory import Memory
-from pic.report import event_texts
-from pic.report.event_texts import EventText
-from pic.run import plan_steps, readers, servers
+from pic.run import plan_steps, servers
+from pic.run.context import RunContext
 from pic.run.readers import ClusterReader, DetailReader, Reading, SnapshotReader
 from pic.run.stack_config import StackConfig
-from pic.settings.parse import Settings
-from pic.settings.targets import CAPABILITIES
 from pic.targets import registry as targets
-from pic.targets.base.interface import Declaration
 lazy from pic.backend.state import StackState
-
-
-@dataclass(frozen=True, slots=True)
-class RunContext:
-    """The snapshot, the plan and the changes of a run, before it declares anything.
-
-    Attributes:
-        reported_warnings: Digests of the warnings that the last run reported as Events.
-        deferred: The hosts that this run leaves out of the plan, with the live object whose
-            deletion they wait for.
-        kept: The resources that this run declares exactly as the state has them, by target.
-        kept_register: The ConfigMaps of the register as the state has them, if pic may not list
-            them in the cluster.
-        detail_reader: Reads more about single hosts than Pangolin's list of resources shows.
-        last_outputs: The stack outputs of the last deployment. Only a final plan has them.
-        log: The decisions of the plan.
-        repairs: The count of repairs of each host that the engine would not update without it.
-    """
-
-    config: StackConfig
-    transport: Transport
-    snapshot: Snapshot
-    plan: Plan
-    changes: Changes
-    reported_warnings: tuple[str, ...] = ()
-    deferred: Mapping[str, LiveResource] = frozendict()
-    kept: Mapping[str, Sequence[Declaration]] = frozendict()
-    detail_reader: DetailReader = readers.NO_DETAIL_READER
-    last_outputs: Mapping[str, object] = frozendict()
-    log: DecisionLog = field(default_factory=DecisionLog, compare=False, repr=False)
-    repairs: Mapping[str, str] = frozendict()
-    kept_register: Sequence[Declaration] = ()
-
-    @property
-    def memory(self) -> Memory:
-        """The memory of earlier runs, from the register and the state in the snapshot."""
-        return plan_steps.build_memory(self.config, self.snapshot)
-
-    def check_target(self) -> None:
-        """Refuse to deploy for an operator that nobody has named, and that can expose nothing.
-
-        Raises:
-            SettingsError: The stack has no `pic:targets`, no namespace for tunnels and no object.
-        """
-        if self.config.names_targets or self.settings.has_tunnel_namespace or self.size:
-            return
-        name = wording.name_setting
-        problem = (
-            f"{name('targets')} is not set, which means an operator, and {name('tunnelNamespace')}"
-            f" does not say where its tunnels are. For Pangolin's Integration API, set"
-            f" {name('targets')} to pangolin-api. For an operator, set {name('tunnelNamespace')}"
-        )
-        raise SettingsError([problem])
-
-    @property
-    def size(self) -> int:
-        """The number of hosts that the engine handles, whether they stay, come or go."""
-        return len(self.plan.resources) + len(self.changes.removed)
-
-    @property
-    def kept_down(self) -> set[str]:
-        """The hosts that their sources want up, and that the guard closes or does not declare."""
-        # A resource of others goes on serving while its take-over is held.
-        serving: list[Resource | LiveResource] = [
-            live for live in self.snapshot.live if live.offered
-        ]
-        serving += self.plan.resources
-        wanted = {resource.host for resource in self.log.desired.resources if _is_up(resource)}
-        return wanted - {resource.host for resource in serving if _is_up(resource)}
-
-    @property
-    def refused_count(self) -> int:
-        """The number of hosts that sources ask for and that the plan has nothing for."""
-        return count_refused_hosts(self.log.desired, self.plan)
-
-    @property
-    def settings(self) -> Settings:
-        """The settings of the run."""
-        return self.config.settings
-
-    @property
-    def warnings(self) -> tuple[EventText, ...]:
-        """The warnings to report as Events at their Ingresses; none with `pic:events: false`."""
-        return event_texts.build_warning_texts(
-            self.plan.notices, self.event_sources, self.plan.held
-        )
-
-    @property
-    def doubts(self) -> list[Notice]:
-        """The doubts about the hosts and DNS records that this run creates or changes."""
-        return select_doubts(self.plan, self.log.details, self.changes)
-
-    @property
-    def event_sources(self) -> list[Ingress]:
-        """The sources that can get Events; none with `pic:events: false`."""
-        if not self.settings.events:
-            return []
-        # The API server creates nothing in a namespace that is being deleted.
-        going = self.going_namespaces
-        return [source for source in self.snapshot.ingresses if source.namespace not in going]
-
-    @property
-    def going_namespaces(self) -> frozenset[str]:
-        """The namespaces that Kubernetes is deleting, as far as pic may know."""
-        namespaces = self.snapshot.namespaces or ()
-        return frozenset(namespace.name for namespace in namespaces if namespace.going)
-
-    @property
-    def unread_targets(self) -> dict[str, TargetError]:
-        """The active targets that could not be read, each with the reason."""
-        unread = self.snapshot.unread
-        names = (str(target.name) for target in targets.load_active_targets(self.settings))
-        return {name: unread[name].error for name in names if name in unread}
-
-    @property
-    def lacks_hosts(self) -> bool:
-        """Whether the target of the hosts did not answer. The run then leaves all hosts alone."""
-        return any(CAPABILITIES[name].hosts for name in self.unread_targets)
-
-    @property
-    def partly_unread(self) -> dict[str, TargetError]:
-        """The targets that answered but left out something that a host needs, with the error."""
-        return {failure.target: failure.error for failure in self.plan.unread if failure.partly}
+lazy from pic.run import protection_findings
 
 
 def gather_context(
@@ -200,7 +64,7 @@ def gather_context(
         # If Pangolin's API did not answer, this adds the likely cause to the error.
         snapshot = api_host.explain_api_failure(detailed, config.settings)
     changes = plan_steps.compute_changes(config, snapshot, plan)
-    return RunContext(
+    context = RunContext(
         config,
         reading.transport,
         snapshot,
@@ -209,6 +73,33 @@ def gather_context(
         detail_reader=reading.detail_reader,
         log=log,
     )
+    return _with_settled_acceptances(context, new_log)
+
+
+def _with_settled_acceptances(
+    context: RunContext, new_log: Callable[[], DecisionLog]
+) -> RunContext:
+    """Return a context whose register gains the accepted findings, and loses those that are gone.
+
+    Only the check of a finished plan knows the findings, so a change of them needs a second plan.
+    """
+    config, register = context.config, context.plan.register
+    if register is None or context.lacks_hosts or config.protects_only:
+        return context
+    known = register.acceptances
+    given = config.settings.given_digests
+    if not (given or any(acceptance.facts for acceptance in known.values())):
+        return context
+    settled, used = protection_findings.settle_acceptances(context, known)
+    if settled == known:
+        return context
+    # The guard would warn of these digests, because they approve no change.
+    others = ",".join(digest for digest in given if digest not in used)
+    config = replace(config, settings=replace(config.settings, acknowledge=others))
+    log = new_log()
+    plan = plan_steps.build_plan(config, context.snapshot, log, settled)
+    changes = plan_steps.compute_changes(config, context.snapshot, plan)
+    return replace(context, plan=plan, changes=changes, log=log)
 
 
 def read_and_plan(
@@ -345,9 +236,3 @@ def _replan_context(context: RunContext, snapshot: Snapshot) -> RunContext:
     source = Reading(snapshot, context.transport, context.detail_reader, observed=True)
     new = gather_context(context.config, source, type(context.log))
     return replace(context, snapshot=new.snapshot, plan=new.plan, changes=new.changes, log=new.log)
-
-
-def _is_up(resource: Resource | LiveResource) -> bool:
-    """Say whether a resource declares neither a block nor rules that refuse every visitor."""
-    policy = resource.spec.policy
-    return not (policy.blocked or refuses_everyone(policy.rules))

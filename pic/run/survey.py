@@ -11,8 +11,9 @@ from pic.model.snapshot import Snapshot
 from pic.planning.detail_levels import ReadOptions
 from pic.planning.ownership.owner_kinds import USABLE
 from pic.run import readers, run_context
+from pic.run.context import RunContext
 from pic.run.readers import DetailReader, Reading
-from pic.run.run_context import RunContext, gather_context
+from pic.run.run_context import gather_context
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import RESOURCE
 

@@ -29,7 +29,8 @@ from pic.planning.ownership import unconfirmed_writes
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.owner_kinds import USABLE
 from pic.report import event_texts
-from pic.run.run_context import RunContext, fetch_published_resources
+from pic.run.context import RunContext
+from pic.run.run_context import fetch_published_resources
 from pic.settings.kinds import CONFIG_MAP, choose_register_namespace
 from pic.settings.stack_file import PROJECT
 from pic.snapshot import failures

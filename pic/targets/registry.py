@@ -6,10 +6,11 @@ to `CAPABILITIES` in `pic.settings.targets`.
 """
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from importlib import import_module
 
 from pic.model.plan import Plan
+from pic.model.register import AcceptedFacts
 from pic.model.resource_types import OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE
 from pic.model.snapshot import Snapshot
 from pic.planning import plan as planning
@@ -88,10 +89,16 @@ def build_plan(  # noqa: PLR0913 - the parts of a request, and the log
     log: DecisionLog | None = None,
     *,
     protects_only: bool = False,
+    acceptances: Mapping[str, AcceptedFacts] | None = None,
 ) -> Plan:
-    """Return the plan of all active targets; the log gets its decisions."""
+    """Return the plan of all active targets; the log gets its decisions.
+
+    `acceptances` take the place of those that the register has.
+    """
     snapshot = with_sources_only(snapshot, settings)
     memory = assemble_memory(snapshot, ownership, settings)
+    if acceptances is not None:
+        memory = replace(memory, acceptances=acceptances)
     request = PlanRequest(snapshot, settings, stack, memory, protects_only)
     return planning.build(request, load_active_targets(settings), log)
 

@@ -27,8 +27,9 @@ from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.planning.record_changes import RecordChanges
 from pic.run import audit_comparison, fingerprint, readers
+from pic.run.context import RunContext
 from pic.run.readers import DetailReader, Reading
-from pic.run.run_context import RunContext, gather_context, replan_protection_only
+from pic.run.run_context import gather_context, replan_protection_only
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP, NAMESPACE
 from pic.snapshot import neighbours

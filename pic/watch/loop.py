@@ -430,7 +430,7 @@ class Loop:
         is_whole = all(read_failure.partly for read_failure in plan.unread)
         self._journal.log_plan(lines, is_whole=is_whole)
         self._journal.log_read_failures(plan.unread)
-        self.health.record_evaluation(plan, notices, removals)
+        self.health.record_evaluation(plan, notices, removals, self.evaluator.found.accepted)
 
     def _start_run(self) -> None:
         now = self.clock()

@@ -33,7 +33,7 @@ from tests.support.waiting import until
 _PATHS = APIS | {"Secret": "/api/v1/namespaces/{}/secrets"}
 _VERDICTS = {words: it.value for it, words in WOULD.items()} | {OPENS: "weakened"}
 _HELD = re.compile(rf"^ +! (\S+) +({'|'.join(_VERDICTS)})", re.MULTILINE)
-# Among the errors, only a refusal offers a digest.
+# Among the errors, only a refusal and a finding offer a digest.
 _REFUSAL = re.compile(r'PIC_ACKNOWLEDGE=\w|acknowledge(=|: )"\w')
 _PROGRAM = """import json
 
@@ -163,7 +163,8 @@ class PulumiUp(PicUp):
             return Result(None)
         events = answer(run.code, run.out, run.err)
         said, errors = "\n".join([*events.warnings, ""]), "\n".join([*events.complaints, run.err])
-        code = 0 if run.code == 0 else 3 if _REFUSAL.search(errors) else 6
+        others, title, section = errors.partition("the check of protections has failed")
+        code = 0 if run.code == 0 else 3 if _REFUSAL.search(others) else 6
         failed = re.findall(
             r'"resOpFailedEvent":\{"metadata":\{"op":"[\w-]+","urn":"([^"]+)', run.out
         )
@@ -171,7 +172,6 @@ class PulumiUp(PicUp):
         failures = [{"host": re.split("::|/", urn)[-1]} for urn in failed]
         result = Result(code, said, errors, outputs=self.read_outputs(stack))
         result.leaves_orphans = "UntrackedOrphan" in said
-        _, title, section = errors.partition("the check of protections has failed")
         error = None if failures else title + section
         return result.with_report({"held": held, "failures": failures, "error": error})
 

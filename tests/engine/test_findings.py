@@ -1,11 +1,16 @@
 """`pulumi up` fails for the findings of `pic up`, and its update trusts its own preview."""
 
+import re
+
 import pytest
 
 from tests.engine.published import public_stage
+from tests.engine.stage import SECONDS
 from tests.engine.test_dashboard_edits import RUN_PROGRAM, count_readings
 from tests.engine.test_kinds import PREFIX
+from tests.engine.watcher import watching
 from tests.histories.pangolin import DEVS, Server
+from tests.support.waiting import until
 
 ROLE = {PREFIX + "sso-roles": "Ops"}
 FAILURE = "the check of protections has failed"
@@ -21,10 +26,11 @@ def public(plane, tools):
         yield public
 
 
-def run_with_preview(public):
+def run_with_preview(public, **variables):
     """Return the exit code and the output of `pulumi up`, run as the README does."""
     workspace = public.stage.workspace
-    with workspace.start(*workspace.pulumi_command("up", "--yes"), env=RUN_PROGRAM) as process:
+    command = workspace.pulumi_command("up", "--yes")
+    with workspace.start(*command, env=RUN_PROGRAM | variables) as process:
         printed, _ = process.communicate(timeout=600)
     return process.returncode, printed
 
@@ -59,3 +65,49 @@ def test_an_update_reads_again_only_the_hosts_that_its_preview_has_named(public)
     find_policy(public, "wiki").roles.append(DEVS)
     assert run_with_preview(public)[0] == 0
     assert DEVS not in find_policy(public, "wiki").roles
+
+
+def open_path(public, word, path):
+    policy = find_policy(public, word)
+    public.pangolin.store.rule(policy, "ACCEPT", "PATH", path)
+    policy.flags["applyRules"] = True
+
+
+def test_a_finding_is_said_once_in_each_phase_and_is_accepted_by_pulumi_up_and_by_pic_up(public):
+    stage = public.stage
+    stage.ingress("shop", "shop", annotations={PREFIX + "sso-role": "Ops"})
+
+    code, printed = run_with_preview(public)
+    assert (code, len(re.findall(r"sso-role\b", printed))) == (1, 2), printed
+    (digest,) = set(re.findall(r"PIC_ACKNOWLEDGE=(\w+)", printed))
+    writes = len(public.pangolin.writes)
+    assert run_with_preview(public, PIC_ACKNOWLEDGE=digest)[0] == 0
+
+    open_path(public, "wiki", "/hook/*")
+    failed = stage.pic("up", "--yes")
+    (digest,) = re.findall(r"--acknowledge (\w+)", failed.err)
+    assert (failed.code, stage.pic("up", "--yes", "--acknowledge", digest).code) == (6, 0)
+
+    assert (stage.up(**RUN_PROGRAM).code, stage.pic("status").code) == (0, 0)
+    assert (len(public.pangolin.writes), public.reach("wiki", "/hook/x")) == (writes, "open")
+
+
+def test_a_finding_that_is_accepted_through_the_watcher_raises_no_alarm(public):
+    stage, alarms = public.stage, 'pic_protection_alarms{risk="not-in-force"}'
+    open_path(public, "wiki", "/hook/*")
+    stage.settings(resyncPeriod="2s")
+
+    def read_offers():
+        return re.findall(r"acknowledge .*?(\w{16})$", stage.pic(*status).out, re.MULTILINE)
+
+    status = "status", "--watcher", stage.name
+    with watching(stage, "--publish", env=RUN_PROGRAM) as watcher:
+        until(lambda: watcher.samples.get(alarms) == 1, "the watcher raises an alarm", SECONDS)
+        until(read_offers, "the status offers a digest", SECONDS)
+        assert stage.pic("acknowledge", *read_offers(), "--watcher", stage.name).code == 0
+        until(lambda: watcher.samples[alarms] == 0, "the alarm ends", SECONDS)
+        until(lambda: "Accepted" in stage.pic(*status).out, "the status shows it", SECONDS)
+        assert stage.pic(*status).code == 0
+
+        open_path(public, "wiki", "/*")
+        until(lambda: watcher.samples[alarms] == 1, "a further rule raises an alarm", SECONDS)

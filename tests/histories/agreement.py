@@ -16,7 +16,7 @@ from pic.report import event_texts, page
 from pic.report.explain import explanation, exposure
 from pic.report.plans import review, text
 from pic.run import explanation_inputs, plan_steps, published_status
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.run.survey import read_survey
 from pic.targets import registry
 from pic.watch.status import health, metrics
@@ -126,7 +126,8 @@ def _read_status(output, host):
     name = re.escape(host)
     hosts = re.sub(r"DNS records in Pi-hole:\n(.+\n)*", "", output)
     # One source may be refused while another one gets the host.
-    refused = {REFUSED} if re.search(rf"(?m)^refused +{name}\s", hosts) else set()
+    is_refused = re.search(rf"(?m)^(refused +{name}\s|  [!*] {name} +offline)", hosts)
+    refused = {REFUSED} if is_refused else set()
     if row := re.search(rf"(?m)^(?:ready|pending|error)(?: \((\w+)[^)]*\))? +{name}\s", hosts):
         return {row[1]} if row[1] in STATES else {OTHER, *refused}
     held = {HELD} if re.search(rf"! {name}(/A+)?\s", hosts) else set()

@@ -60,7 +60,7 @@ class ExitCodes:
             tenants = self._tenants
             written += (each for it, each in tenants.ingresses.items() if host in tenants.asked[it])
             return any(each.get("sso") in ("", UNREADABLE) for each in written)
-        if label.startswith("waiting"):
+        if label.endswith("role"):
             names = (name for each in written for name in list_member_names(each))
             roles = {*self._tenants.directory.roles, "Admin"}
             return any(part == "roles" and name not in roles for part, name in names)
@@ -75,7 +75,9 @@ class ExitCodes:
     def check_prediction(self, review, result):
         """Compare the JSON of `pic diff` with the run that has followed it."""
         predicted = {finding["host"] for finding in review.get("findings", ())}
-        for name in sorted(predicted ^ {host for host, _ in result.findings}):
+        findings = result.report.get("findings", ())
+        accepted = {finding["host"] for finding in findings if "accepted" in finding}
+        for name in sorted((predicted ^ {host for host, _ in result.findings}) - accepted):
             symptom = "up has a finding that diff lacks"
             if name in predicted:
                 symptom = "diff has a finding that up lacks"

@@ -11,8 +11,7 @@ So the second run may hold other changes than the first. After the second, the s
 import re
 from typing import NamedTuple
 
-from pic.run.protection_findings import LOST
-from tests.histories.site import Result
+from tests.histories.site import LOST, Result
 from tests.histories.steps import HOSTS, full_name
 
 _ASKS_FOR_RUN = re.compile("again after this deployment|The next run needs no approval")

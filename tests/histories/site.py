@@ -24,6 +24,7 @@ CLUSTER_URL, PANGOLIN_URL = "http://127.0.0.1:1", "http://127.0.0.1:2"
 PIHOLE_URL = "https://127.0.0.1:3"
 
 _CHECK_FAILED = "the check of protections has failed"
+LOST = "has lost access without its replacement"
 
 
 @dataclass
@@ -50,9 +51,13 @@ class Result:
 
     @property
     def findings(self):
-        """The host and the label of each finding of its check of protections."""
-        _, _, section = (self.report.get("error") or self.err).partition(_CHECK_FAILED)
-        return re.findall(r"(?m)^ +! (\S+) +(\S.*)$", section)
+        """The host and the label of each finding of its check of protections, accepted or not."""
+        return [(it["host"], it["finding"]) for it in self.report.get("findings", ())]
+
+    def undo_acceptances(self, document):
+        """End as a run or a status with that JSON would if nothing were accepted."""
+        if self.code in (0, 8) and any("accepted" in it for it in document.get("findings", ())):
+            self.code, self.report = 6, self.report | {"error": _CHECK_FAILED}
 
     @property
     def deploy_code(self):

@@ -4,7 +4,7 @@ import pytest
 
 from pic.planning.explain.explanation import Explanation
 from pic.report.plans import accounts, tables
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.watch.status import probes
 from tests.histories.replaying import new_world
 from tests.histories.steps import Apply, Up

@@ -403,7 +403,7 @@ def test_each_run_fails_while_a_lost_host_cannot_return(app, mistake):
 
     for _ in range(3):
         run = app.job()
-        assert (run.code, app.id, "cannot return" in run.err) == (FAILED, None, True)
+        assert (run.code, app.id, "1 host is down" in run.err) == (FAILED, None, True)
         app.site.pause(days=40)
     assert app.say("status")[0] == FAILED
     app.write(sso="true")

@@ -11,9 +11,9 @@ from typing import NamedTuple
 
 import pytest
 
-from pic.run.protection_findings import LOST
 from tests.histories import dashboard, objects
 from tests.histories.intruders import has_alarm
+from tests.histories.site import LOST
 from tests.support.controllers import MIDDLEWARES, NGINX
 from tests.support.narrowing import (
     HOST,

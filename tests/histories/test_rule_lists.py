@@ -148,7 +148,7 @@ def test_lists_that_refuse_everyone_together_close_the_host_until_one_is_undone(
     stack.gateway(rules=text(ONLY))
 
     run = stack.up()
-    assert says(run.warnings(HOST, "RuleConflict")[0], "is blocked", "every visitor")
+    assert says(run.err, "blocked: nobody", "RuleConflict", "every visitor")
     assert (stack.up().code, stack.pic("status").code) == (6, 6)
     assert stack.live.door == OPEN.but(rules=in_pangolin(OFFICE), blocked=True)
 

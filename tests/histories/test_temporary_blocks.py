@@ -334,14 +334,14 @@ def test_a_login_counts_although_its_ingress_loses_the_host_to_a_route(lab):
     run = deploy(lab, sso="true")
 
     assert observe(lab) == "blocked"
-    assert mentions(run.out + run.err, "because Ingress red/a asks")
+    assert mentions(run.out + run.err, "gets in   Ingress red/a", "asks for a protection")
 
 
 @pytest.mark.parametrize("rules", [OFFICE, "allow path /*"])
 def test_a_missing_login_that_causes_no_block_is_reported(lab, rules):
     run = deploy(lab, rules=rules, **REQUIRED)
 
-    assert mentions(run.out + run.err, "has no login", "password-secret-ref")
+    assert mentions(run.out + run.err, "there is no login", "password-secret-ref")
     assert lab.pic("status").code == 6
 
 
@@ -471,6 +471,6 @@ def test_the_status_blames_no_hold_for_the_block_of_an_unfinished_move(lab):
     assert (lab.up().held, observe(lab)) == ({}, "blocked")
     after = lab.pic("status")
 
-    for status, state in (before, "is to be blocked"), (after, "is blocked"):
-        assert mentions(status.out, f"{A} {state}, because its move", "The status fails")
+    for status, state in (before, "the next deployment takes it down"), (after, "1 host is down"):
+        assert mentions(status.out, state, "its move to namespace blue", "The status fails")
         assert "hold" not in status.out

@@ -240,12 +240,12 @@ def make_register(stack, *hosts):
 @pytest.mark.parametrize("variables", [{}, {"PIC_RELEASE": "1"}], ids=["up", "destroy"])
 def test_a_register_of_a_later_release_is_neither_updated_nor_destroyed(api, up, variables):
     buckets = make_register("prod", A)
-    buckets[0]["data"]["_bucket"] = '{"format":13}'
+    buckets[0]["data"]["_bucket"] = '{"format":99}'
     api.set_objects(REGISTER, *buckets)
 
     registered = up(**variables)
 
-    assert ("format 13" in str(registered.error), registered.order) == (True, [])
+    assert ("format 99" in str(registered.error), registered.order) == (True, [])
 
 
 def test_a_release_is_refused_only_if_a_stack_with_the_same_id_shares_a_record(api, up):

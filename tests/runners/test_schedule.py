@@ -1,4 +1,4 @@
-"""Goes from `pic init --only schedule` to a deployment, an open host, a hold and its approval."""
+"""Goes from `pic init --only schedule` to a deployment, an accepted finding and an approval."""
 
 import json
 import re
@@ -21,6 +21,11 @@ def expose(plane, host, **annotations):
     body = ingress(host.partition(".")[0], host, namespace="default", **annotations)
     del body["metadata"]["uid"], body["metadata"]["creationTimestamp"]
     plane.kubectl("apply", "--filename=-", input=json.dumps(body))
+
+
+def find_digest(job):
+    (digest,) = set(re.findall(r"(?<![\w/-])[0-9a-f]{16}(?![\w/-])", job.log))
+    return digest
 
 
 # gitlab-ci-local keeps no artifact that has a space in its path.
@@ -59,12 +64,13 @@ def test_a_dropped_login_is_held_until_a_start_by_hand_approves_it(  # noqa: PLR
 
     with allow_path(pangolin, WIKI):
         skipped = runner.schedule("up")
-    assert (skipped.code, WIKI in skipped.log) == (6, True)
+        assert (skipped.code, WIKI in skipped.log) == (6, True)
+        accepted = runner.approve(find_digest(skipped))
+        assert (accepted.code, pangolin.reach(WIKI)) == (0, "open")
 
     expose(plane, WIKI)
     expose(plane, SHOP)
     held = runner.schedule("up")
     assert (held.code, pangolin.reach(WIKI), pangolin.reach(SHOP)) == (8, "login", "open")
 
-    (digest,) = set(re.findall(r"(?<![\w/-])[0-9a-f]{16}(?![\w/-])", held.log))
-    assert (runner.approve(digest).code, pangolin.reach(WIKI)) == (0, "open")
+    assert (runner.approve(find_digest(held)).code, pangolin.reach(WIKI)) == (0, "open")

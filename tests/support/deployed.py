@@ -14,7 +14,7 @@ from pic.model.spec import HttpConfig, Spec
 from pic.planning import changes as comparing
 from pic.planning.ownership.memory_builder import assemble_memory
 from pic.planning.ownership.owner_kinds import Ownership
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject

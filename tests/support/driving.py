@@ -11,7 +11,7 @@ from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive import driver
 from pic.engine.outcome.events import Outcome
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from tests.support.deployed import (

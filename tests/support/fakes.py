@@ -18,7 +18,7 @@ from pic.core.json_values import Raw
 from pic.engine.drive.engine import Engine
 from pic.engine.outcome.events import Outcome, parse_resource_name
 from pic.run import fingerprint
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from tests.support import deployed as examples

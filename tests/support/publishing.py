@@ -13,7 +13,7 @@ from pic.model.register import Register
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.ownership.owner_kinds import Ownership
 from pic.run import run_context
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings, TargetName
 from pic.targets import registry as targets

@@ -1,25 +1,25 @@
 """The job fails if it takes something away, and cannot deploy what the source asks for instead."""
 
-import json
 import re
 
 import pytest
 
 from pic.engine.declare import plan_messages
 from pic.model.notices import Level, Notice, Reason, Ref
+from pic.model.troubles import Effect
 from pic.report.plans import text
 from tests.histories.luck import Luck
 from tests.histories.pangolin import ANN, BOB, OPS
+from tests.histories.site import LOST
 from tests.histories.steps import Fail
 from tests.support.narrowing import HOST, NO_REMOVALS, PASSWORD, new_host
 from tests.support.wording import says
 
 ROLE, DEVS_ONLY = {"sso_roles": "Ops"}, {"sso_roles": "Devs"}
 TEAM, BOB_ONLY = {"sso_users": "ann@example.com, bob@example.com"}, {"sso_users": "bob@example.com"}
-UNKNOWN_ROLE = "waiting for a corrected list of roles"
+UNKNOWN_ROLE = "lacks a mistyped role"
 INVITED = {"sso_users": "cy@example.com"}
 NO_SECRET = {"password_secret_ref": "late"}
-LABEL = "without its replacement"
 slow = pytest.mark.slow
 
 
@@ -36,6 +36,10 @@ def run_edit(host, old, new, *flags):
     return host.run_job(*flags)
 
 
+def has_loss(run):
+    return (HOST, LOST) in run.findings
+
+
 def get_failure(run):
     return run.err.partition("pic: the check")[2]
 
@@ -44,7 +48,7 @@ def test_a_mistyped_role_is_removed_and_fails_each_job(host):
     run = run_edit(host, ROLE, {"sso_roles": "Opps"})
 
     assert (run.code, host.admitted) == (6, set())
-    assert says(get_failure(run), HOST, "role Ops", "role Opps", "correct the list")
+    assert says(get_failure(run), HOST, "role Ops", "names Opps", "Use one of")
     assert [label for _, label in host.run_job().findings] == [UNKNOWN_ROLE]
 
 
@@ -52,7 +56,7 @@ def test_a_role_that_an_error_keeps_out_fails_the_job(host):
     run = run_edit(host, ROLE, DEVS_ONLY | NO_SECRET)
 
     assert (run.code, host.admitted) == (6, set())
-    assert says(get_failure(run), "role Ops", "role Devs", "red/late")
+    assert says(run.err, "role Ops", "role Devs", "red/late")
 
 
 def test_a_mistyped_rename_removes_the_host_and_fails_that_one_job(host):
@@ -84,7 +88,7 @@ def test_each_slip_in_a_list_fails_the_job_of_each_kind_of_source(host, way, old
 
     run = run_edit(host, old, new)
 
-    assert (run.code, LABEL in run.err) == (6, True), run.err
+    assert (run.code, has_loss(run)) == (6, True), run.err
 
 
 @slow
@@ -118,7 +122,7 @@ def test_a_rename_fails_the_job_whatever_has_refused_it(host, name, annotations)
 
     run = host.run_job()
 
-    assert (run.code, LABEL in run.err, HOST in host.lab.ids) == (6, True, False), run.err
+    assert (run.code, has_loss(run), HOST in host.lab.ids) == (6, True, False), run.err
 
 
 @pytest.mark.parametrize(
@@ -248,7 +252,7 @@ def test_an_edit_that_leaves_only_unknown_names_is_a_loss_in_that_one_job(host, 
 
     run = host.run_job()
 
-    assert (run.code, "role Opps" in get_failure(run), host.admitted) == (6, True, set())
+    assert (run.code, "names Opps" in get_failure(run), host.admitted) == (6, True, set())
     assert [label for _, label in host.run_job().findings] == [UNKNOWN_ROLE]
 
 
@@ -343,22 +347,20 @@ def test_a_failed_removal_is_reported_by_the_run_that_makes_it(host):
     failed = host.run_job()
     host.server.luck = Luck()
 
-    assert (LABEL in failed.err, LABEL in host.run_job().err) == (False, True)
+    assert (has_loss(failed), has_loss(host.run_job())) == (False, True)
 
 
 @slow
 def test_a_plain_run_fails_and_each_report_has_the_text(host):
     host.deploy(**ROLE)
     host.apply(sso_roles="Opps")
-    notices = json.loads(host.ask("diff", "--output", "json").out)["notices"]
-    (message,) = (notice["message"] for notice in notices if " loses " in notice["message"])
 
     reports = [host.ask("diff", "--output", form).out for form in ("text", "markdown")]
     run = host.lab.up("--log-only")
 
     assert run.code == 6
     plain = (re.sub(r"[\\`]", "", report) for report in (*reports, run.err))
-    assert [message in report for report in plain] == [True] * 3
+    assert ["loses role Ops" in report for report in plain] == [True] * 3
 
 
 def test_no_report_folds_a_loss_into_a_count():
@@ -368,7 +370,7 @@ def test_no_report_folds_a_loss_into_a_count():
             Ref("Ingress", "red", f"app-{number:02}"),
             f"h{number}.example.com has one of many alike notices",
             f"h{number}.example.com",
-            is_loss=number >= 58,
+            effect=Effect.LOSS if number >= 58 else None,
         )
         for number in range(60)
     ]

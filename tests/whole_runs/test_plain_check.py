@@ -77,9 +77,9 @@ def test_a_plain_run_ends_as_the_flag_does_and_as_diff_predicts(host, old, new, 
 
 
 @slow
-def test_an_unknown_role_fails_until_it_exists_even_for_a_refused_host(host):
-    assert (host.deploy(sso_roles="Support").code, HOST in host.lab.ids) == (6, False)
-    assert (host.lab.up().code, host.ask("status").code) == (6, 6)
+def test_an_unknown_role_of_a_refused_host_fails_only_the_status_until_it_exists(host):
+    assert (host.deploy(sso_roles="Support").code, HOST in host.lab.ids) == (0, False)
+    assert (host.lab.up().code, host.ask("status").code) == (0, 6)
 
     host.server.store.role("home", "Support")
     assert (host.lab.up().code, HOST in host.lab.ids) == (0, True)

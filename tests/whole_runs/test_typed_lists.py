@@ -37,7 +37,7 @@ def test_a_slip_keeps_the_deployed_role_and_fails_until_it_is_corrected(host):
     host.deploy(sso_roles="Ops Devs")
     assert_slip_fails(host, "Ops, Devs")
     assert host.admitted == {"ops"}
-    assert "keeps those of them" in host.ask("diff").out
+    assert "administrators and role Ops can log in" in host.ask("diff").out
 
     host.apply(sso_roles="Ops, Devs")
 
@@ -167,11 +167,11 @@ def test_a_slip_keeps_a_renamed_role_by_its_old_name(host):
 
 
 @SLOW
-def test_a_new_host_with_only_a_slip_is_refused_and_fails(host):
-    host.apply(sso_roles="Ops Devs")
+def test_a_new_host_with_only_a_slip_is_refused_and_fails_the_status(host):
+    run = host.deploy(sso_roles="Ops Devs")
 
-    assert_slip_fails(host, "Ops, Devs")
-    assert HOST not in host.lab.ids
+    assert (run.code, "'Ops, Devs'" in run.err, HOST in host.lab.ids) == (0, True, False)
+    assert host.check_status() == (6, set())
 
 
 def test_a_renamed_host_goes_online_without_a_user_who_has_left(host):

@@ -25,7 +25,7 @@ from pic.report.layout import blocks
 from pic.report.plans import notice_blocks, text
 from pic.report.plans.text import View
 from pic.run import run_context
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.stack_file import PROJECT
 lazy from pic.report.plans import review as reviews
 

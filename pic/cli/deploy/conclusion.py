@@ -22,18 +22,20 @@ from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outco
 from pic.model.notices import Held, Level, Notice, Reason, format_approval_digests
 from pic.model.plan import Plan
 from pic.model.resources import LiveResource, make_record_id
+from pic.model.troubles import Trouble
 from pic.planning.block_claims import confirm_blocks
 from pic.planning.changes import Changes
 from pic.planning.classification import classify_changes, find_newly_public_hosts
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.doubts import drop_doubts, is_doubt
+from pic.report import troubles as words
 from pic.report.layout import groups
 from pic.report.layout.blocks import format_sentence
 from pic.report.plans import text as text_report
 from pic.report.plans.text import STILL_SERVED, View
 from pic.run import plan_log, plan_steps, published_status, watched_run, write_record
+from pic.run.context import RunContext
 from pic.run.plan_log import LogLine
-from pic.run.run_context import RunContext
 from pic.settings.targets import CAPABILITIES
 lazy from pic.engine.declare import plan_messages
 lazy from pic.report.plans import accounts
@@ -47,8 +49,8 @@ class Output:
         was_shown: Whether the user has seen the plan above a question.
         log_only: Whether the log is the only output, as in a pod.
         for_watcher: The lines that a run leaves to its watcher, which logs those that are new.
-        planned_notices: The notices as the engine got them, before the run deployed any block.
-        may_differ: As in `RunOutcome`.
+        findings: What the check of protections is going to find.
+        may_differ: As in `RunOutcome`, like `left_to_check`.
     """
 
     options: argparse.Namespace
@@ -56,7 +58,8 @@ class Output:
     was_shown: bool = False
     log_only: bool = False
     for_watcher: list[LogLine] = field(default_factory=list)
-    planned_notices: Sequence[Notice] = ()
+    findings: Sequence[Trouble] = ()
+    left_to_check: list[Notice] = field(default_factory=list)
     may_differ: bool = False
 
     @property
@@ -68,6 +71,10 @@ class Output:
     def is_on_screen(self) -> bool:
         """Whether standard output would repeat the plan that was shown above the question."""
         return self.was_shown and screen.is_terminal(sys.stdout)
+
+    def count_warnings(self, plan: Plan) -> int:
+        """Return how many warnings a plan has beside its holds and findings."""
+        return len(words.omit_cited(_select_warnings(plan, plan.notices), self.findings))
 
     def make_view(self, context: RunContext) -> View:
         """Return how much of a report to show."""
@@ -120,7 +127,7 @@ def report_result(
             result, said=_list_shown_unread_targets(output, context, is_destroy=is_destroy)
         )
         _log_idle(output, context)
-        warnings = len(_select_warnings(plan, plan.notices))
+        warnings = output.count_warnings(plan)
         line = deploying.describe_idle_run(
             warnings,
             len(result.changes.held),
@@ -187,7 +194,7 @@ def _report_counts_and_failures(
     done = describe_counts(changed) or "nothing changed"
     plan = context.plan
     outcome = "Done"
-    warnings = len(_select_warnings(plan, plan.notices))
+    warnings = output.count_warnings(plan)
     refused = 0 if is_destroy else context.refused_count
     remaining = deploying.describe_open_issues(warnings, len(result.changes.held), refused)
     if context.unread_targets and not is_destroy:
@@ -243,7 +250,7 @@ def select_completed_changes(result: DeployResult) -> Changes:
 def confirm_written_blocks(
     context: RunContext, result: DeployResult
 ) -> tuple[RunContext, DeployResult]:
-    """Return both with messages that state the blocks as facts which the run has written."""
+    """Return both with holds that state the blocks as facts which the run has written."""
     written = (change.resource for change in select_completed_changes(result).rewritten)
     blocked = {resource.host for resource in written if resource.spec.http.block_access}
     if not blocked:
@@ -351,7 +358,6 @@ def _log_outcome(
     _show_notices(output, context, list(dict.fromkeys(notices)))
     # The program passes the notices to the engine as warnings, so they come back here.
     known = {text_report.format_notice_text(notice) for notice in notices}
-    known.update(map(text_report.format_notice_text, drop_doubts(output.planned_notices)))
     known.update(text for _, text in plan_messages.build_messages(context, None, None))
     known = set(map(runner_commands.escape_for_pulumi, known))
     for warning in outcome.warnings:
@@ -376,7 +382,7 @@ def _log_idle(output: Output, context: RunContext) -> None:
     settings = context.settings
     # Any warning may be why a run takes no host, although its settings ask for that.
     is_taking = settings.take_over or settings.adopt_from
-    notices = deploying.select_idle_warnings(context)
+    notices = deploying.select_idle_warnings(context, output.findings)
     if is_taking:
         notices = [*plan.notices, *context.config.cluster_warnings]
     going = [notice for notice in plan.notices if notice.reason is Reason.HELD_BY_FINALIZER]
@@ -423,9 +429,15 @@ def _print_warnings(output: Output, context: RunContext, warnings: Sequence[Noti
     if output.was_shown:
         # The question has shown the warnings of the plan.
         warnings = [warning for warning in warnings if warning not in context.plan.notices]
+    uncited = words.omit_cited(warnings, output.findings)
+    output.left_to_check += set(warnings).difference(uncited)
+    print_warnings(output, uncited, find_newly_public_hosts(classify_changes(context.changes)))
+
+
+def print_warnings(output: Output, warnings: Sequence[Notice], opened: Collection[str]) -> None:
+    """Print some warnings for a person. `opened` has the hosts that become public."""
     if not (logs.is_enabled(logs.WARN) or screen.is_terminal(sys.stderr)):
         return
-    opened = find_newly_public_hosts(classify_changes(context.changes))
     view = View(verbose=output.options.verbose)
     # Like the log, the warnings must not end a run whose standard error is closed.
     with contextlib.suppress(OSError, ValueError):

@@ -27,11 +27,13 @@ from pic.core.text import format_count, format_json
 from pic.engine.outcome.events import DeployResult, Failure
 from pic.model.notices import Level, Notice
 from pic.model.serialise import drop_absent, dump_held
+from pic.model.troubles import Trouble
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
+from pic.report import troubles as words
 from pic.run import fingerprint, run_context
+from pic.run.context import RunContext
 from pic.run.plan_log import LogLine
-from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.run.survey import Readings, Survey, read_survey
 lazy from pic.engine.drive import engine as engines
@@ -39,7 +41,6 @@ lazy from pic.run import protection_findings
 
 if TYPE_CHECKING:
     from pic.engine.drive.engine import Engine
-    from pic.report.layout.blocks import Block
 NOTHING_TO_DO = "Nothing to do: everything is as it was deployed."
 
 
@@ -48,12 +49,12 @@ class ProtectionCheck:
     """The result of the check of protections.
 
     Attributes:
-        hosts: A block for each host whose protection is not in force, or not verified.
+        findings: What it has found, including what is accepted.
         error: Why the check fails; None if it passes.
         success: The sentence for a check that passes; empty if it fails.
     """
 
-    hosts: Sequence[Block] = ()
+    findings: Sequence[Trouble] = ()
     error: PicError | None = None
     success: str = ""
 
@@ -68,6 +69,7 @@ class RunOutcome:
         survey_options: How much the check of protections reads; None if the run has no check.
         connection: What the run has started with. Its check keeps to that, even if someone edits
             the stack file or switches the kubeconfig's context meanwhile.
+        left_to_check: The warnings that the report has left out, because the check cites them.
     """
 
     context: RunContext | None = None
@@ -78,6 +80,7 @@ class RunOutcome:
     attempted: frozenset[str] | None = None
     survey_options: ReadOptions | None = None
     connection: tuple[StackConfig, ClusterAccess] | None = None
+    left_to_check: list[Notice] = field(default_factory=list)
 
     @property
     def is_audit(self) -> bool:
@@ -85,7 +88,7 @@ class RunOutcome:
         return self.survey_options == ReadOptions(ReadMode.REPORT)
 
     @cached_property
-    def findings_before(self) -> Sequence[Block]:
+    def findings_before(self) -> Sequence[Trouble]:
         """The findings in the survey from before the run."""
         if self.survey is None:
             return ()
@@ -96,7 +99,15 @@ class RunOutcome:
     @property
     def may_differ(self) -> bool:
         """Whether the check may yet say that a host of an idle run is not as it was deployed."""
-        return self.is_audit or bool(self.findings_before)
+        return self.is_audit or any(finding.fails_run for finding in self.findings_before)
+
+    def expect_findings(self, context: RunContext) -> Sequence[Trouble]:
+        """Return what the check is going to find, if that may cite a warning of the plan."""
+        if self.survey_options is None or context.lacks_hosts or not context.plan.notices:
+            return ()
+        if self.survey and not context.changes.needs_run:
+            return self.findings_before
+        return protection_findings.predict_findings(context)
 
     def select_untouched_readings(self) -> Readings:
         """Return what the survey has of the hosts that the run has not tried to change."""
@@ -105,19 +116,24 @@ class RunOutcome:
         return self.survey.select_readings(without=self.attempted or ())
 
 
-def select_idle_warnings(context: RunContext) -> list[Notice]:
+def select_idle_warnings(context: RunContext, findings: Sequence[Trouble]) -> list[Notice]:
     """Return the warnings that a run shows although it has nothing to deploy.
 
-    A terminal gets all of them. A log is spared those that an earlier deployment has reported.
-    The stack outputs record only warnings that become Events, so any other warning may be new.
+    A terminal gets all of them. A log is spared those that an earlier deployment has reported,
+    unless their host fails the run. The stack outputs record only warnings that become Events, so
+    any other warning may be new.
     """
     warnings = [notice for notice in context.plan.notices if notice.level is Level.WARNING]
     warnings += context.config.cluster_warnings
     if not warnings or sys.stderr.isatty():
         return warnings
     recorded = {(warning.ingress.about.key, warning.reason) for warning in context.warnings}
+    failing = {finding.host for finding in findings if finding.fails_run}
     return [
-        warning for warning in warnings if (warning.about.key, warning.reason.value) not in recorded
+        warning
+        for warning in warnings
+        if (warning.about.key, warning.reason.value) not in recorded
+        or not failing.isdisjoint(warning.named_hosts)
     ]
 
 
@@ -163,8 +179,8 @@ def add_acknowledge(verb: argparse.ArgumentParser) -> None:
         "--acknowledge",
         action=_Digests,
         metavar="DIGEST",
-        help="approve the held or refused changes that have this digest; separate several digests"
-        " with commas",
+        help="approve the held or refused changes that have this digest, or accept a finding;"
+        " separate several digests with commas",
     )
 
 
@@ -308,6 +324,8 @@ def write_report(
         body |= drop_absent({"fullAt": result.full_at or None, "unexpected": [*result.unexpected]})
         body |= drop_absent({"bookkeeping": counting.count_run_steps(result)[1]})
         body |= drop_absent({"unfinished": sorted(result.unfinished)})
+    if record.protection and record.protection.findings:
+        body["findings"] = list(map(words.as_json, record.protection.findings))
     if record.for_watcher:
         body["log"] = [asdict(line) for line in record.for_watcher]
     if context and not error:

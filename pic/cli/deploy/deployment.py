@@ -20,9 +20,10 @@ from pic.engine.drive.engine import Engine
 from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from pic.model.problems import ReadyState
+from pic.model.troubles import Effect
 from pic.planning.detail_levels import ReadMode
 from pic.run import https_probe, pending_deletions, provenance, published_status
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.run.survey import Readings
 
 
@@ -57,7 +58,7 @@ def deploy(
 
     # With a target partly unread the other hosts are done, but the run is no success.
     result = replace(result, unread_targets={**context.partly_unread, **result.unread_targets})
-    planned_notices = context.plan.notices
+    findings = record.expect_findings(context)
     context, result = conclusion.confirm_written_blocks(context, result)
     record.context = context
     record.result = result
@@ -67,7 +68,8 @@ def deploy(
         dialogue.has_shown,
         options.log_only,
         record.for_watcher,
-        planned_notices=planned_notices,
+        findings=findings,
+        left_to_check=record.left_to_check,
         may_differ=result.outcome is None and record.may_differ,
     )
     _report_deployment(output, final, context, result)
@@ -150,9 +152,10 @@ def _wait_for_hosts(
     Raises:
         FailedError: Some hosts are not ready in time.
     """
-    # No wait brings up a host that a hold keeps down, and the exit code reports the hold.
-    kept_down = context.kept_down
-    keys = [resource.key for resource in context.plan.resources if resource.host not in kept_down]
+    # No wait brings up a host that the plan keeps down, and the exit code reports the cause.
+    outages = (Effect.BLOCKED, Effect.HELD_DOWN)
+    down = {trouble.host for trouble in context.plan.troubles if trouble.effect in outages}
+    keys = [resource.key for resource in context.plan.resources if resource.host not in down]
     # A probe is judged by the block and the rules that are in force.
     mode = ReadMode.REPORT if options.probe else ReadMode.PLAN
     read: https_probe.Read = published_status.Poller(context, mode, known).read

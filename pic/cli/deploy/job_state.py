@@ -11,7 +11,7 @@ from pic.cluster.stored_state import StoredState, make_state_name
 from pic.core import logs
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.json_values import MalformedError
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings import project_file, workflows
 from pic.settings.stack_file import shorten_stack_name
 

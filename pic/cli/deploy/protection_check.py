@@ -7,6 +7,8 @@ to change. `pic.run.protection_findings` says what counts as a finding.
 import argparse
 import sys
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from operator import attrgetter
 
 from pic.cli import common, exits
 from pic.cli.deploy import conclusion, deploying
@@ -15,12 +17,13 @@ from pic.cluster import listing
 from pic.core import logs, wording
 from pic.core.errors import FailedError, InterruptedRunError, PicError, SettingsError, TargetError
 from pic.core.text import format_count, make_visible
+from pic.model.troubles import Trouble
 from pic.planning.detail_levels import ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership.inventory import Inventory
-from pic.report.layout.blocks import Block
+from pic.report import troubles as words
 from pic.run import protection_findings
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.run.survey import Survey, read_survey
 
 
@@ -41,32 +44,32 @@ def deploy_and_check(
     except SettingsError, InterruptedRunError:
         # Without settings there is nothing to check, and a signal asks pic to stop.
         raise
-    except PicError:
-        _check_after_failure(options, environment, record)
+    except PicError as error:
+        _check_after_failure(options, environment, record, error)
         raise
     record.protection = _check_hosts(options, environment, record)
     if record.protection.error:
         raise record.protection.error
-    if not record.is_audit:
-        return code
-    if options.log_only:
-        logs.log(logs.INFO, record.protection.success)
-    else:
-        print(record.protection.success)
+    for line in filter(
+        None, (record.protection.success, words.mention_accepted(record.protection.findings))
+    ):
+        conclusion.Output(options, environment, log_only=options.log_only).print_line(
+            line, logs.INFO
+        )
     return code
 
 
 def _check_after_failure(
-    options: argparse.Namespace, environment: Mapping[str, str], record: RunOutcome
+    options: argparse.Namespace, environment: Mapping[str, str], record: RunOutcome, error: PicError
 ) -> None:
     """Log the findings of a failed run. Only an audit tries again what the run could not read."""
     has_hosts = record.survey is not None and not record.survey.context.lacks_hosts
     if not (has_hosts or record.is_audit):
         return
     check = _check_hosts(options, environment, record)
-    if not record.is_audit:
+    if not record.is_audit or isinstance(error, TargetError):
         # The run's own error names the targets that it has not read.
-        check = ProtectionCheck(check.hosts, _make_error(check.hosts, ()) if check.hosts else None)
+        check = ProtectionCheck(check.findings, _make_error(check.findings, ()))
     record.protection = check
     if check.error:
         logs.log(logs.ERROR, exits.format_error(check.error, options))
@@ -80,40 +83,45 @@ def _check_hosts(
     if record.is_audit or record.attempted is not None:
         deploying.make_progress_reporter(options)("checking the protection of each host")
     try:
-        return _read_and_check(options, environment, record)
+        check = _read_and_check(options, environment, record)
     except PicError as error:
         # No later run would find these again.
-        losses = _build_loss_blocks(record)
-        return ProtectionCheck(losses, _make_error(losses, [str(error)]))
+        losses = [replace(loss, visitors="not read again") for loss in _list_losses(record)]
+        check = ProtectionCheck(losses, _make_error(losses, [str(error)]))
     finally:
         logs.end_progress()
+    # A failed write or read may have changed the findings that the report has expected.
+    uncited = words.omit_cited(
+        sorted(record.left_to_check, key=attrgetter("order")), check.findings
+    )
+    conclusion.print_warnings(conclusion.Output(options, environment), uncited, ())
+    return check
 
 
 def _read_and_check(
     options: argparse.Namespace, environment: Mapping[str, str], record: RunOutcome
 ) -> ProtectionCheck:
     survey = record.survey
+    losses = _list_losses(record)
+    if record.is_audit and record.context:
+        losses += protection_findings.list_unverified_gains(record.context)
     # During a wait, an operator may confirm a host although the run has changed nothing.
     is_outdated = record.attempted is not None or options.wait
     if survey is None or is_outdated or survey.context.memory.writes.has_unconfirmed:
         survey = _read_again(options, environment, record)
-        found = protection_findings.list_findings(
+    findings = record.findings_before if survey is record.survey and not losses else None
+    if findings is None:
+        findings = protection_findings.list_findings(
             survey.context,
             survey.objects,
             just_written=_collect_written_hosts(record),
             needs_answer=record.is_audit,
+            losses=losses,
         )
-    else:
-        found = list(record.findings_before)
-    hosts = found + _build_loss_blocks(record)
-    if record.is_audit and record.context:
-        named = {block.name for block in hosts}
-        gains = protection_findings.list_unverified_gains(record.context.plan.notices)
-        hosts += [block for block in gains if block.name not in named]
-    unread = [str(failure) for failure in survey.context.plan.unread]
-    if hosts or unread:
-        return ProtectionCheck(hosts, _make_error(hosts, unread))
-    return ProtectionCheck(success=_describe_success(survey.context) if record.is_audit else "")
+    if error := _make_error(findings, [str(failure) for failure in survey.context.plan.unread]):
+        return ProtectionCheck(findings, error)
+    success = _describe_success(survey.context, findings) if record.is_audit else ""
+    return ProtectionCheck(findings, success=success)
 
 
 def _read_again(
@@ -140,7 +148,7 @@ def _collect_written_hosts(record: RunOutcome) -> set[str]:
     return {resource.host for resource in changes.written}
 
 
-def _describe_success(context: RunContext) -> str:
+def _describe_success(context: RunContext, accepted: Sequence[Trouble]) -> str:
     """Say what a check that passes has shown. Of an operator's hosts, pic sees only the objects."""
     hosts = [live.host for live in Inventory(context.snapshot.live, context.memory).ours]
     count = format_count(len(hosts), "host")
@@ -156,24 +164,24 @@ def _describe_success(context: RunContext) -> str:
             f"Checked {count}. pic has verified nothing for {format_count(len(operated), 'host')}"
             " that an operator may still expose."
         )
-    return f"Checked {count}, and found no protection missing."
+    return f"Checked {count}, and found {'nothing new' if accepted else 'no protection missing'}."
 
 
-def _build_loss_blocks(record: RunOutcome) -> list[Block]:
-    """Return a block for each host from which the run has taken something without a replacement."""
+def _list_losses(record: RunOutcome) -> list[Trouble]:
+    """Return the hosts from which the run has taken something without a replacement."""
     if record.context is None or record.result is None:
         return []
     # A first list with only unknown names needs no write, so its host need not be among these.
     undone = record.result.changes.names - conclusion.select_completed_changes(record.result).names
-    losses = protection_findings.list_losses(record.context.plan.notices)
-    return [block for block in losses if block.name not in undone]
+    losses = protection_findings.list_losses(record.context)
+    return [loss for loss in losses if loss.is_finding and loss.host not in undone]
 
 
-def _make_error(hosts: Sequence[Block], unread: Sequence[str]) -> PicError:
-    """Return the error that names the hosts, and says what pic could not read."""
-    section = protection_findings.format_findings(hosts)
+def _make_error(findings: Sequence[Trouble], unread: Sequence[str]) -> PicError | None:
+    """Return the error that names the hosts, and what pic could not read; else None."""
+    section = words.format_failure(findings)
     if not unread:
-        return FailedError(section)
+        return FailedError(section) if section else None
     reasons = [make_visible(" ".join(reason.split())) for reason in unread]
     incomplete = "\n".join(["pic could not complete the check of protections:", *reasons])
     return TargetError(f"{section}\n\n{incomplete}".lstrip())

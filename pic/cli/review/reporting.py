@@ -252,7 +252,7 @@ def _report_exit_code(review: Review, options: argparse.Namespace) -> int:
         exits.log_failure(options, f"the guard refuses these changes: {reasons}", code, digest)
         return code
     if review.outages:
-        hosts = make_visible(format_first_names(list(review.outages)))
+        hosts = make_visible(format_first_names([outage.host for outage in review.outages]))
         exits.log_failure(
             options, f"the branch would block hosts by mistake: {hosts}", FailedError.exit_code
         )

@@ -23,9 +23,10 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add_verb(
         verbs,
         "acknowledge",
-        "Approve a change that the watcher in the cluster holds, or a run that its guard refuses."
-        f" {pic} status shows the digest. The watcher deploys the change within seconds, and uses"
-        " the approval once. An approval that no watcher takes expires after an hour.\n\n"
+        "Approve a change that the watcher in the cluster holds, or a run that its guard refuses,"
+        f" or accept a finding. {pic} status shows the digest. The watcher deploys the change"
+        " within seconds, and uses the approval once. An approval that no watcher takes expires"
+        " after an hour.\n\n"
         "A digest from an Event or from the log may be newer than the watcher's status. pic stores"
         " it with a warning. If several watchers share the namespace, name one with --stack.\n\n"
         "This command works from any folder, with only a kubeconfig. You need the permissions to"
@@ -120,7 +121,7 @@ def _describe_unlisted(digest: str, holder: FoundStatus) -> str:
         cause = "The change may be in a target that it cannot read"
     return (
         f"the watcher of stack {make_visible(holder.status.stack)} has not published the digest"
-        f" {digest}. {cause}. If the digest matches no held change, the watcher logs a warning,"
+        f" {digest}. {cause}. If the digest matches nothing, the watcher logs a warning,"
         " and drops the approval"
     )
 

@@ -12,7 +12,7 @@ from pic.cluster.listing import StatusError
 from pic.core import wording
 from pic.core.errors import ClusterError, FailedError, RefusedError
 from pic.model.plan import Plan
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import TargetName
 from pic.watch.inputs.approvals import make_mailbox
 from pic.watch.presence import Presence

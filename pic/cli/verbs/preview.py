@@ -19,7 +19,7 @@ from pic.engine.outcome.events import describe_counts
 from pic.engine.prepare import repair
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from pic.model.resources import make_record_id
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 lazy from pic.engine.drive import engine as engines
 lazy from pic.engine.drive import migration
 lazy from pic.engine.drive.preview import run_preview

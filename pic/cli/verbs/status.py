@@ -20,8 +20,9 @@ from pic.planning.decision_log import FullDecisionLog
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.run import https_probe, published_status, readers
+from pic.run.context import RunContext
 from pic.run.readers import DetailReader, Reading
-from pic.run.run_context import RunContext, gather_context, replan_as_pic_up
+from pic.run.run_context import gather_context, replan_as_pic_up
 from pic.settings.kinds import RESOURCE
 lazy from pic.cli.watcher import publishing
 lazy from pic.report.explain.explanation import join_visible_lines

@@ -19,20 +19,23 @@ from pic.model.plan import Plan
 from pic.model.read_failures import ReadFailure, are_hosts_unread, serialise_read_failures
 from pic.model.register import RegisterStatus
 from pic.model.serialise import Json, dump_held
+from pic.model.troubles import Effect, Trouble
 from pic.planning.guard import refusals as guard
 from pic.planning.host_views import (
     build_host_views,
     find_dns_only_hosts,
     label_absent_hosts,
 )
+from pic.report import troubles as words
 from pic.report.layout import wrapping
 from pic.report.layout.message_table import MessageRow, render_rows
 from pic.report.plans import accounts, text
 from pic.report.plans.offers import Offer, list_offers
 from pic.report.plans.text import View
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.run.status_checks import records
 from pic.run.status_checks.records import RecordRow
+from pic.run.status_checks.troubles import TroubleCollector
 
 _UNSEEN = (accounts.PLANNED, accounts.UNKNOWN)
 
@@ -50,6 +53,7 @@ class Shown:
         dns_only: The hosts that have a planned DNS record, and that pic does not expose.
         doubts: The warnings about the register, on which all the rest depends.
         labels: The state of each host that is not simply exposed and live.
+        troubles: What is wrong with hosts, including what is accepted.
     """
 
     report: StatusReport
@@ -65,12 +69,15 @@ class Shown:
     dns_only: Sequence[str] = ()
     doubts: Sequence[str] = ()
     labels: Mapping[str, str] = frozendict()
+    troubles: Sequence[Trouble] = ()
 
     @classmethod
     def of(cls, context: RunContext, report: StatusReport) -> Shown:
         """Return the state of the live hosts, with the plan's account of the other hosts."""
         plan = context.plan
         absent = label_absent_hosts(build_host_views(plan, context.changes))
+        troubles = [trouble for row in report.rows for trouble in row.troubles]
+        troubles += TroubleCollector(context).list_without_row(report.rows)
         return cls(
             report=report,
             held=plan.held,
@@ -81,7 +88,7 @@ class Shown:
             is_direct=context.settings.capabilities.direct,
             warnings=[
                 _serialise_warning(notice)
-                for notice in plan.notices
+                for notice in words.omit_cited(plan.notices, troubles)
                 if _concerns_the_status(notice, plan)
             ],
             offers=list_offers(plan.notices),
@@ -89,6 +96,7 @@ class Shown:
             dns_only=_list_dns_only_hosts(context),
             doubts=_list_register_warnings(context),
             labels={} if context.lacks_hosts else absent | label_hosts(plan.statuses),
+            troubles=troubles,
         )
 
     @property
@@ -99,8 +107,10 @@ class Shown:
     @property
     def failures(self) -> list[str]:
         """Why a pipeline may not go on; empty if it may."""
-        failures = status_failures.list_failures(self.report, self.asked, self.records)
-        if self.none_exposed:
+        accepted = [trouble for trouble in self.troubles if trouble.is_accepted]
+        asked = _omit_explained(self.asked, accepted)
+        failures = status_failures.list_failures(self.report, asked, self.records, self.troubles)
+        if self.none_exposed and (asked or not accepted):
             failures.append("no host is exposed")
         return failures
 
@@ -128,14 +138,15 @@ class Shown:
             for row in self.report.rows
             if row.is_in_namespace(namespace) and row.access.startswith(kinds)
         )
+        hosts = {row.host for row in rows}
         if access:
             return Shown(
                 report=StatusReport(rows),
                 unread=self.unread,
                 is_direct=self.is_direct,
                 doubts=self.doubts,
+                troubles=[trouble for trouble in self.troubles if trouble.host in hosts],
             )
-        hosts = {row.host for row in rows}
         named = hosts | {str(host["host"]) for host in self.asked if host["namespace"] == namespace}
         return Shown(
             report=StatusReport(rows),
@@ -161,6 +172,9 @@ class Shown:
             labels={
                 host: label for host, label in self.labels.items() if not namespace or host in named
             },
+            troubles=[
+                it for it in self.troubles if it.host in hosts or namespace in ("", *it.owners)
+            ],
         )
 
     def format_text(self, none: str, view: View) -> str:
@@ -176,7 +190,7 @@ class Shown:
         }
         asked = [
             host
-            for host in self.asked
+            for host in _omit_explained(self.asked, self.troubles)
             if (host["state"], host["host"], host["reason"]) not in holds
         ]
         outcomes = [outcome for source in self.sources for outcome in source.hosts]
@@ -205,6 +219,7 @@ class Shown:
                 none="" if self.unread or self.records else none,
                 whole=self.is_direct,
                 waiting=accounts.select_waiting(self.labels),
+                troubles=self.troubles,
             ),
             record_view.format_records(self.records, view.width),
             _format_unexposed_hosts(asked, kept, view.width),
@@ -218,9 +233,11 @@ class Shown:
                 for warning in self.warnings
             ),
             text.render_sources(self.sources, view),
+            words.format_accepted(self.troubles),
             text.render_held(self.held),
             down and f"A hold takes or keeps these hosts down: {down}",
             self.none_exposed and f"{self.none_exposed}.",
+            words.format_failure(self.troubles, "Failed"),
             "; ".join(filter(None, counts)),
         )
         return "\n\n".join(filter(None, parts))
@@ -249,10 +266,12 @@ def print_status(
         }
         if shown.records:
             extra["records"] = record_view.as_json(shown.records, shown.dns_only)
-        if shown.doubts:
-            extra["registerWarnings"] = shown.doubts
-        if shown.warnings:
-            extra["warnings"] = shown.warnings
+        lists = {
+            "findings": list(map(words.as_json, shown.troubles)),
+            "registerWarnings": shown.doubts,
+            "warnings": shown.warnings,
+        }
+        extra |= {key: items for key, items in lists.items() if items}
         if shown.unread and not shown.report.rows:
             extra["counts"] = dict.fromkeys(state.value for state in shown.report.counts)
         print(status.as_json(shown.report, [dump_held(change) for change in shown.held], extra))
@@ -290,20 +309,27 @@ def _list_unexposed_hosts(context: RunContext) -> list[Json]:
         f"the register has it, but its resource is missing. {wording.format_sentence(Deploy())}"
     )
     hosts = list(accounts.serialise_unexposed_hosts(context.plan, context.changes))
-    # These hosts would be blocked without their hold too, and their own rows say so.
-    causes = (Reason.PROTECTION_MISSING, Reason.NO_PATH_SERVES)
-    blocked = {notice.host for notice in context.plan.notices if notice.reason in causes}
-    held = {change.host for change in context.plan.held}
-    kept_down = (context.kept_down & held) - blocked
-    unreturned = {it.host for it in context.plan.notices if it.reason is Reason.HOST_LOST}
+    down = {it.host for it in context.plan.troubles if it.effect is Effect.HELD_DOWN}
+    unreturned = {it.host for it in context.plan.troubles if it.effect is Effect.LOST}
     for host in hosts:
-        if host["state"] == Ending.HELD and host["host"] in kept_down:
+        if host["state"] == Ending.HELD and host["host"] in down:
             host.update(down=True)
         if host["state"] == accounts.PLANNED and host["host"] in lost:
             host.update(lost=True, message=message)
         if host["host"] in unreturned:
             host.update(lost=True)
     return hosts
+
+
+def _omit_explained(asked: Sequence[Json], troubles: Sequence[Trouble]) -> list[Json]:
+    """Return the hosts that are not exposed as asked, unless a trouble has the same reason."""
+    cited = {(trouble.host, cause.reason) for trouble in troubles for cause in trouble.causes}
+    lost = {trouble.host for trouble in troubles if trouble.effect is Effect.LOST}
+    return [
+        host
+        for host in asked
+        if (host["host"], host["reason"]) not in cited and host["host"] not in lost
+    ]
 
 
 def _list_dns_only_hosts(context: RunContext) -> list[str]:

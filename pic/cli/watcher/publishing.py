@@ -22,9 +22,10 @@ from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.report.explain import explanation as report
 from pic.run import audit_comparison, explanation_inputs, readers
+from pic.run.context import RunContext
 from pic.run.explanation_inputs import StackStatus
 from pic.run.readers import DetailReader, Reading
-from pic.run.run_context import RunContext, gather_context, replan_as_pic_up
+from pic.run.run_context import gather_context, replan_as_pic_up
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import RESOURCE, SERVICE, choose_register_namespace
 from pic.targets.base.interface import ReadTimeouts
@@ -135,6 +136,9 @@ def _list_approvable_digests(shown: Shown, refused: str) -> Iterator[tuple[str, 
     offers = [(refused, "the run that the guard has refused")]
     offers.append((format_approval_digests(shown.held), f"all {len(shown.held):,} held changes"))
     offers += [(offer.digest, offer.what) for offer in shown.offers]
+    for trouble in shown.troubles:
+        offers.append((trouble.joint_digest, f"the finding of {trouble.host} at all hosts with it"))
+        offers.append((trouble.digest, f"the finding of {trouble.host} ({trouble.visitors})"))
     for digests, what in offers:
         yield from ((digest, what) for digest in digests.split(",") if digest)
     yield from (

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pic.backend.state import StackState
 from pic.engine.declare.scope import Scope
 from pic.engine.prepare.final_plan import FinalPlan
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 
 
 @dataclass(frozen=True, slots=True)

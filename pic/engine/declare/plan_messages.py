@@ -1,6 +1,6 @@
 """Chooses the messages that a program logs about its plan: notices, changes and held changes."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from pic.core import wording
@@ -9,14 +9,16 @@ from pic.engine.prepare.final_plan import FinalPlan
 from pic.engine.prepare.repair import Untracked
 from pic.model.notices import Level, Notice, Reason
 from pic.model.resources import make_record_id
+from pic.model.troubles import Trouble
 from pic.planning.changes import Changes
 from pic.planning.doubts import drop_doubts
+from pic.report import troubles as words
 from pic.report.layout import groups, shares
 from pic.report.plans import engine_plan
 from pic.report.plans import review as reviews
 from pic.report.plans import text as text_report
 from pic.run import stack_config
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.stack_file import PROJECT
 
 type Message = tuple[Level, str]
@@ -36,19 +38,26 @@ class PlanView:
 
 
 def build_messages(
-    context: RunContext, final: FinalPlan | None, view: PlanView | None
+    context: RunContext,
+    final: FinalPlan | None,
+    view: PlanView | None,
+    findings: Sequence[Trouble] = (),
 ) -> list[Message]:
-    """Return the messages of a pass, in order: only the notices without a final plan or a view."""
+    """Return the messages of a pass, in order: only the notices without a final plan or a view.
+
+    The program reports its `findings` last, so the notices that they cite are left out.
+    """
     notices = [*context.config.remarks, *drop_doubts(context.plan.notices)]
     held = context.changes.held
     if final is None or view is None:
         found = list(_describe_notices(notices))
     else:
         found = [
-            *_describe_notices(groups.omit_hold_notices(held, notices)),
+            *_describe_notices(words.omit_cited(groups.omit_hold_notices(held, notices), findings)),
             *_list_notices(context.doubts, Level.NORMAL),
             _describe_changes(context, final, view),
             (Level.WARNING, text_report.render_held(held)),
+            (Level.NORMAL, words.mention_accepted(findings)),
         ]
     return [(level, text) for level, text in found if text]
 

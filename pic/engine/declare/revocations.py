@@ -10,7 +10,7 @@ from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.access_control.widening import find_widenings
 from pic.model.spec import Spec
 from pic.run import plan_steps
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 
 _LEFT = {
     Part.BLOCKED: "lacks its block",

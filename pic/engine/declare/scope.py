@@ -19,7 +19,7 @@ from pic.model.plan import Plan
 from pic.model.resource_types import RECORD_TYPE, REPAIRS, is_host
 from pic.model.resources import make_record_id
 from pic.run import fingerprint
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.targets import registry as targets
 from pic.targets.base import register
 from pic.targets.base.interface import Declaration, Declarations

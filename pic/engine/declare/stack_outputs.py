@@ -14,7 +14,7 @@ from pic.engine.prepare import last_run, register_copy, state_memory, unread_reg
 from pic.planning.changes import Changes
 from pic.report import hosts_output
 from pic.run import fingerprint
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.targets.base import register
 
 type Export = Callable[[Mapping[str, object]], None]

@@ -39,11 +39,14 @@ from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.names import BUCKET_TYPE
 from pic.model.notices import Level
 from pic.model.resource_types import RECORD_TYPE
+from pic.model.troubles import Trouble
 from pic.planning.guard import refusals as guard
 from pic.planning.hosts import effective_access
 from pic.report import event_texts
-from pic.run import fingerprint, write_record
-from pic.run.run_context import RunContext, fetch_published_resources
+from pic.report import troubles as words
+from pic.run import fingerprint, protection_findings, write_record
+from pic.run.context import RunContext
+from pic.run.run_context import fetch_published_resources
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Unpublish
 from pic.targets import registry as targets
@@ -72,7 +75,8 @@ class Checks:
         export: Takes the outputs; a later value replaces an earlier one. `declare` sets its own.
         place: Where in the stack the resources go.
         warn: Takes each warning, like `info` each other message.
-        findings: Why the check of protections fails once the plan is deployed; empty if it passes.
+        findings: What the check of protections finds once the plan is deployed.
+        fails_for_findings: Whether they fail an update. If not, it only warns of them.
         fail: Ends the program with an error, after all of its hosts are written.
     """
 
@@ -85,7 +89,8 @@ class Checks:
     place: ResourcePlace = STACK
     warn: Callable[[str], None] = engine_log.warn
     info: Callable[[str], None] = engine_log.info
-    findings: str = ""
+    findings: Sequence[Trouble] = ()
+    fails_for_findings: bool = True
     fail: Callable[[str], None] = field(default=_raise_run_error)
 
 
@@ -213,7 +218,9 @@ def check_plan_and_declare_providers(
     """
     context = engine_pass.context
     settings = context.settings
-    for level, message in build_messages(context, engine_pass.final, checks.plan_view):
+    # A refused run ends before it reports its findings.
+    findings = () if engine_pass.is_refused else checks.findings
+    for level, message in build_messages(context, engine_pass.final, checks.plan_view, findings):
         log = checks.warn if level is Level.WARNING else checks.info
         log(message)
     _stop_if_refused(engine_pass, checks)
@@ -321,7 +328,7 @@ async def _finish_pass(engine_pass: EnginePass, failed: Collection[str], checks:
             f"The rename to {', '.join(unfinished)} is not finished, so this run deletes nothing."
             " Run again"
         )
-    _fail_if_incomplete(context, checks)
+    _fail_if_incomplete(context, failed, checks)
 
 
 def _find_unfinished_renames(context: RunContext) -> list[str]:
@@ -356,10 +363,20 @@ def _find_write_backs(
     )
 
 
-def _fail_if_incomplete(context: RunContext, checks: Checks) -> None:
+def _fail_if_incomplete(context: RunContext, failed: Collection[str], checks: Checks) -> None:
     """Fail a run that has findings, has not read a target, or lacks a list to close a host."""
     errors = [f"{read_failure}." for read_failure in context.plan.unread if not read_failure.partly]
-    errors += filter(None, [revocations.describe_hosts_left_open(context) or checks.findings])
+    errors += filter(None, [revocations.describe_hosts_left_open(context)])
+    findings = checks.findings
+    if findings and failed:
+        # A host whose write has failed is not as predicted, but as pic has read it.
+        findings = [finding for finding in findings if finding.host not in failed]
+        findings += (it for it in protection_findings.list_findings(context) if it.host in failed)
+    if section := words.format_failure(findings):
+        if checks.fails_for_findings:
+            errors.append(section)
+        else:
+            checks.warn(section)
     error = "\n".join(errors)
     if error and _has_deletions(context):
         # The engine deletes nothing after a program has failed, so these would stay for as long.
@@ -401,6 +418,8 @@ async def _register_for_preview(context: RunContext, order: Order, checks: Check
         is_avoidable = failed != frozenset() and not unread.list_rejecting_targets(context)
         if is_avoidable and checks.notes_failures:
             checks.warn(describe_stopped_preview())
+        if prediction := words.format_prediction(checks.findings):
+            checks.warn(prediction)
 
 
 def _order_batches(batches: Sequence[Batch], context: RunContext) -> Order:

@@ -11,7 +11,7 @@ from pic.backend.state import StackState
 from pic.core.errors import EngineError
 from pic.engine.declare import scope
 from pic.engine.outcome.events import parse_resource_name
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.targets.base.interface import Declarations
 
 _TO_RECREATE = "To recreate a resource, delete it in the cluster, Pangolin or Pi-hole, and deploy"

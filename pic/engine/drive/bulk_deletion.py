@@ -23,7 +23,7 @@ from pic.engine.outcome.events import Outcome
 from pic.model.resource_types import KIND
 from pic.model.resources import LiveResource
 from pic.planning.changes import Changes
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.kinds import BY_NAME
 from pic.settings.parse import Unpublish
 

@@ -27,7 +27,8 @@ from pic.planning import changes as comparing
 from pic.planning.changes import Changes
 from pic.planning.ownership import markers
 from pic.planning.ownership.memory import Memory
-from pic.run.run_context import RunContext, read_host_settings, with_own_records
+from pic.run.context import RunContext
+from pic.run.run_context import read_host_settings, with_own_records
 from pic.settings.targets import merge_capabilities
 from pic.targets.base import register
 

@@ -19,7 +19,7 @@ from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.plan import Plan
 from pic.planning.guard import refusals as guard
 from pic.run import write_record
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT, shorten_stack_name
 lazy from pic.engine.drive.destruction import Destruction, plan_full_removal, run_until_failure

@@ -12,7 +12,7 @@ from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare import last_run
 from pic.planning.guard import refusals as guard
 from pic.run import write_record
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 
 type Tell = Callable[[str], None]
 

@@ -15,7 +15,7 @@ from pic.engine.declare.stack_resources import (
 )
 from pic.engine.drive.automation import PARALLEL
 from pic.engine.outcome.events import Outcome
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.targets import registry as targets
 from pic.targets.base.interface import Declarations
 

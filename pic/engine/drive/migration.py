@@ -13,7 +13,7 @@ from pic.cluster.listing import Transport
 from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.engine.drive.engine import Engine
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import Settings
 from pic.targets import registry as targets
 

@@ -29,7 +29,7 @@ from pic.model.resources import make_record_id
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.targets.base.interface import Declarations
 lazy from pic.engine.drive import inline
 

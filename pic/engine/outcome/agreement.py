@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from pic.backend.obstacles import is_bookkeeping
 from pic.engine.outcome.events import Outcome, parse_resource_name
 from pic.model.resources import make_record_id
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 
 _WRITING = ("create", "create-replacement", "import-replacement", "update")
 

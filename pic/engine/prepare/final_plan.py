@@ -20,12 +20,8 @@ from pic.engine.prepare import (
 )
 from pic.model.resources import LiveResource
 from pic.planning.guard import refusals as guard
-from pic.run.run_context import (
-    RunContext,
-    read_host_settings,
-    replan_protection_only,
-    with_own_records,
-)
+from pic.run.context import RunContext
+from pic.run.run_context import read_host_settings, replan_protection_only, with_own_records
 
 
 class RunMode(Enum):

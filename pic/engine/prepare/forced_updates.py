@@ -16,7 +16,7 @@ from pic.core.json_values import as_int
 from pic.model.resources import LiveResource, Resource
 from pic.model.writes import NO_WRITES
 from pic.run import plan_steps
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.targets import registry as targets
 
 

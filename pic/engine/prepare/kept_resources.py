@@ -25,7 +25,7 @@ from pic.model.resources import LiveRecord, LiveResource, make_record_id
 from pic.planning.ownership.markers import UNPROVEN
 from pic.planning.ownership.owner_kinds import OWN_KINDS, OwnerKind
 from pic.planning.sources.deletions import describe_deletion
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.targets.base.interface import Declaration
 
 

@@ -16,7 +16,7 @@ from pic.model.register import (
 from pic.model.resources import make_record_id
 from pic.planning.ownership.owner_kinds import OwnerKind
 from pic.run import fingerprint
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import Settings
 
 # This output has the version number of each ConfigMap of the register.

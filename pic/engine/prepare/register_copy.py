@@ -20,7 +20,7 @@ from pic.core.json_values import MalformedError, Raw, as_list, as_map, as_str
 from pic.model.access_control.access import NO_ACCESS
 from pic.model.register import Register, RegisterStatus, choose_bucket
 from pic.model.writes import NO_WRITES
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.kinds import CONFIG_MAP, choose_register_namespace
 from pic.snapshot import failures, register
 

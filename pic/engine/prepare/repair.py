@@ -23,7 +23,7 @@ from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.ownership.inventory import make_live_form
 from pic.run import fingerprint
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import Settings
 from pic.snapshot.pangolin import parse_live_resource
 from pic.targets import registry as targets

@@ -16,7 +16,7 @@ from pathlib import Path
 from pic.backend import processes
 from pic.core import private_folder
 from pic.model.resource_id import ResourceId
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 
 # After a longer wait at Pulumi's question, the update reads all hosts again.
 MOST_SECONDS = 300.0

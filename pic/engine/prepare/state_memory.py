@@ -17,7 +17,7 @@ from pic.model.published import Published
 from pic.model.register import HostEntry, RecordEntry, StateMemory
 from pic.model.resources import make_record_id
 from pic.run import run_context
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.snapshot import register
 
 # This output is empty after a run in which the engine may have skipped or failed a step.

@@ -8,7 +8,7 @@ from pic.core.errors import FailureClass, SettingsError, TargetError
 from pic.engine.outcome.events import find_target_name
 from pic.model.read_failures import ReadFailure, require_read
 from pic.run import readers
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot

@@ -12,7 +12,7 @@ from pic.core.errors import RefusedError
 from pic.model import names
 from pic.model.ingress import Owner
 from pic.model.resources import make_record_id
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings
 from pic.snapshot import register

@@ -17,8 +17,10 @@ class Secret:
     Attributes:
         uid: Empty if it has a `problem`, or if a snapshot file has only its `warnings`.
         version: Its resourceVersion.
-        problem: Why it serves no credential, with the remedy; empty if it may serve one.
+        problem: Why it serves no credential; empty if it may serve one.
         flaws: Why it does not serve a credential, with the remedy, by key of `access.CREDENTIALS`.
+        advice: What to do about `problem`.
+        is_unread: Whether `problem` is a failed request.
         is_forbidden: Whether the problem is that this account may not get it.
         warnings: Why visitors may fail to log in with it, with the remedy, by credential.
     """
@@ -28,10 +30,12 @@ class Secret:
     problem: str = ""
     flaws: Mapping[str, str] = frozendict()
     is_forbidden: bool = False
+    advice: str = ""
+    is_unread: bool = False
     warnings: Mapping[str, str] = frozendict()
 
     def get_obstacle(self, credential: str) -> str:
-        """Return why it cannot serve a credential, with the remedy; empty if it may."""
+        """Return why it cannot serve a credential; empty if it may."""
         return self.problem or self.flaws.get(credential, "")
 
 

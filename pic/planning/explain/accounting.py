@@ -68,6 +68,7 @@ class Accountant:
         self._log = log
         self._desired = log.desired
         self._statuses = plan.statuses
+        self._decisions = plan.decisions
         self._refused_hosts = group_refusals_by_source(log.desired.refused_hosts)
         self._refused_records = group_refusals_by_source(log.desired.refused_records)
         self._resources: Mapping[str, Resource] = {
@@ -153,6 +154,10 @@ class Accountant:
     def _compute_host_outcome(self, host: str, ingress: Ingress) -> HostOutcome:
         """Return the state of a claimed host, or a refusal if it is not this Ingress's host."""
         obstacle = self._desired.obstacles.get(host, NO_STOP)
+        if obstacle is NO_STOP and host in self._decisions:
+            # The guard may leave a host unpublished that planning has let pass.
+            for cause in self._decisions[host].causes[:1]:
+                obstacle = Stop(cause.reason, str(cause), typed_cause=cause)
         match self._statuses.get(host, NO_STATUS).exposure:
             case PlanState.HELD:
                 return HostOutcome(host, Ending.HELD, self._held[host].stop)

@@ -23,7 +23,7 @@ from pic.planning.explain import proxy_steps, readings
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.host_index import CREATED
 from pic.planning.explain.services import Services
-from pic.planning.explain.steps import LinkResult, Step, is_shown, make_suspect_step
+from pic.planning.explain.steps import LinkResult, Step, is_block, is_shown, make_suspect_step
 from pic.planning.hosts.proxies.routes import ProxyRoutes
 from pic.settings.parse import Settings
 
@@ -81,8 +81,12 @@ class Chains:
             steps = self._trace_without_pangolin(explained.host)
         elif explained.live is None or explained.change == CREATED:
             # A resource that pic does not control may still serve the host.
-            gaps = [problem for problem in problems or () if problem.risk]
-            steps = [*gaps, *_explain_absent_resource(explained)]
+            gaps = [problem for problem in problems or () if problem.part_of]
+            absent = _explain_absent_resource(explained)
+            steps = [
+                *gaps,
+                *(it for it in absent if not (it.repeats and is_shown(it.repeats, gaps))),
+            ]
         elif problems is None:
             steps = _make_unchecked_steps("this stack does not manage the live host yet")
         else:
@@ -121,7 +125,7 @@ class Chains:
         if Link.RESOURCE not in failing_links:
             steps += _check_resource(explained, live)
         steps += _make_steps_from_notices(explained, tuple(steps))
-        steps += _check_block(explained, live)
+        steps += () if any(map(is_block, problems)) else _check_block(explained, live)
         steps += _check_unverified_protection(live)
         # `is_observed`: pic read the host from Pangolin's API. Otherwise it is an operator's host.
         if live.is_observed:
@@ -314,8 +318,7 @@ def _check_block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     if not live.get_knowledge(Part.BLOCKED).is_read:
         yield Step(Link.PROTECTION, State.NOT_CHECKED, "pic has not read whether it is blocked")
         return
-    has_own_notice = Reason.ALLOW_LIST_BYPASSED in reasons or Reason.PROTECTION_MISSING in reasons
-    if not live.policy.blocked or has_own_notice:
+    if not live.policy.blocked:
         return
     entry = explained.entry
     message = "the host is blocked"

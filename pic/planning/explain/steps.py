@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 
 from pic.model.notices import Reason, Stop
 from pic.model.problems import HostProblem, Link, State
+from pic.model.troubles import Effect, Trouble
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +55,17 @@ def is_down(chain: Sequence[LinkResult]) -> bool:
     return Link.SITE in broken or Link.ENDPOINTS in broken or services == {State.BROKEN}
 
 
+def list_troubles(chain: Sequence[LinkResult]) -> list[Trouble]:
+    """Return the troubles whose causes are on the way to a host, each once."""
+    found = (step.part_of for step in chain if isinstance(step, HostProblem))
+    return list(dict.fromkeys(filter(None, found)))
+
+
+def is_block(step: LinkResult) -> bool:
+    """Say whether a step is a cause for which pic blocks its host."""
+    return any(trouble.effect is Effect.BLOCKED for trouble in list_troubles([step]))
+
+
 def is_shown(stop: Stop, chain: Sequence[LinkResult]) -> bool:
     """Say whether a step in `chain` already reports the problem `stop`.
 
@@ -62,7 +74,7 @@ def is_shown(stop: Stop, chain: Sequence[LinkResult]) -> bool:
     """
     if stop.reason == Reason.TUNNEL_NOT_READY:
         return any(step.link is Link.SITE and step.state is not State.OK for step in chain)
-    return any(step.repeats == stop for step in chain)
+    return any(step.repeats and step.repeats.cause == stop.cause for step in chain)
 
 
 def find_failure_cause(chain: Sequence[LinkResult]) -> LinkResult | None:
@@ -72,7 +84,7 @@ def find_failure_cause(chain: Sequence[LinkResult]) -> LinkResult | None:
     """
     broken = [step for step in chain if step.state is State.BROKEN]
     # A protection that is not in force stops no request, so any other broken link comes first.
-    broken.sort(key=lambda step: step.link is Link.PROTECTION)
+    broken.sort(key=lambda step: step.link is Link.PROTECTION and not is_block(step))
     suspects = [step for step in chain if step.may_stop]
     pending = [step for step in chain if step.state is State.PENDING]
     return next(iter(broken or suspects or pending), None)

@@ -6,8 +6,8 @@ pic does not deploy it until the user approves its digest, a hash that identifie
 namespace that has the subject.
 
 `hold_texts` words a change, and `hashed_values` says what its digest covers. A few kinds also carry
-text that planning has written for their messages: a `Cause`, or the descriptions of exposed routes.
-Changes are compared by identity.
+text that planning has written for their messages: a `RemovalCause`, or the descriptions of exposed
+routes. Changes are compared by identity.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -24,7 +24,7 @@ from pic.model.register import Barrier
 from pic.model.resources import Record, Resource
 from pic.model.servers import Server
 from pic.model.spec import Spec
-from pic.planning.desired import Cause
+from pic.planning.desired import RemovalCause
 from pic.planning.guard.auto_approval.objections import Objection
 from pic.planning.guard.findings.removals import Excess
 from pic.planning.guard.subjects import HostSubject, RecordSubject, Subject
@@ -361,7 +361,7 @@ class RemovalOfAllRecords(_Change):
 
     verdict = Verdict.REMOVED
     subject: Subject
-    cause: Cause | None
+    cause: RemovalCause | None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -377,7 +377,7 @@ class RemovalOverLimit(_Change):
 
     verdict = Verdict.REMOVED
     subject: Subject
-    cause: Cause | None
+    cause: RemovalCause | None
     excess: Excess
     is_limit_a_ratio: bool
     passes_in_time: bool
@@ -396,7 +396,7 @@ class MarkedRemoval(_Change):
 
     verdict = Verdict.REMOVED
     subject: Subject
-    cause: Cause | None
+    cause: RemovalCause | None
     may_have_been_all: bool
 
 
@@ -428,7 +428,7 @@ class HandMadeDeletion(_ClosingDeletion):
             those settings.
     """
 
-    cause: Cause | None
+    cause: RemovalCause | None
     can_move: bool
 
 

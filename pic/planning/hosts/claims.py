@@ -20,6 +20,7 @@ from pic.model.ports import HostOrPort
 from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Unreadable
 from pic.model.spec import TunnelRef
+from pic.model.troubles import Cause
 from pic.planning.desired import ProtectionRequest, RefusedClaim, RequestedAccess
 from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
@@ -135,6 +136,12 @@ class Claim(HostOrPort):
     has_all_paths: bool = False
     waits_closed: bool = False
 
+    def make_waiting_problem(self, problem: Problem) -> Problem:
+        """Return the error of the other claims on a host, while this one has `problem`."""
+        message = f"the host waits for the protection of {self.ingress.about.title}"
+        cause = problem.cause.with_source(self.ingress.annotated_title)
+        return Problem(problem.reason, message, typed_cause=cause)
+
     @property
     def organization(self) -> Organization | None:
         """The Pangolin organisation of the claim's tunnel, if that is known."""
@@ -182,12 +189,11 @@ class Claims:
 class ConflictAdvice:
     """Advice to a namespace that loses a host: a sentence without full stop, and its remedy.
 
-    Advice that quotes a hold has that hold's other wordings too (see `Held`).
+    Advice that quotes a hold has that hold's wording for a review too (see `Held`).
     """
 
     text: str
     remedy: Remedy | None = None
-    once_blocked: str | None = None
     possible_text: str | None = None
 
     def extend_problem(self, problem: Problem) -> Problem:
@@ -197,7 +203,6 @@ class ConflictAdvice:
             problem,
             message=f"{message}. {self.text}",
             remedy=self.remedy,
-            once_blocked=f"{message}. {self.once_blocked}" if self.once_blocked else None,
             possible_message=f"{message}. {self.possible_text}" if self.possible_text else None,
         )
 
@@ -334,7 +339,7 @@ class MergedHost:
         """Return the host with one more obstacle, and with the resource that it gets instead."""
         return replace(self, resource=resource, obstacles=(*self.obstacles, problem))
 
-    def with_unsure_signs(self, signs: Iterable[Stop]) -> MergedHost:
+    def with_unsure_signs(self, signs: Iterable[Cause]) -> MergedHost:
         """Return a live host with more signs of a protection that pic does not apply."""
         if self.requested is None:
             return self

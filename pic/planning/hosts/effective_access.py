@@ -252,11 +252,14 @@ def widens_rules(policy: AccessPolicy, old: Rules, new: Rules) -> bool:
     return bool(find_widenings(replace(policy, rules=old), replace(policy, rules=new)))
 
 
-def list_lost_protections(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
+def list_lost_protections(
+    resource: Resource, objects: Sequence[LiveResource], *, ends_own_block: bool
+) -> Iterator[str]:
     """Yield the name of each protection that a live host would lose or loosen with `resource`.
 
     `objects` are the host's live resources. Each name comes once, as the JSON of a review spells
-    it, such as "sso" or "blockAccess". Widenings that need no approval are left out.
+    it, such as "sso" or "blockAccess". Widenings that need no approval are left out, and so is the
+    block with `ends_own_block`.
     """
     widenings = (
         widening
@@ -264,6 +267,7 @@ def list_lost_protections(resource: Resource, objects: Sequence[LiveResource]) -
         for widening in find_widenings_to_approve(
             compute_live_policy(live), compute_policy_after(resource, live)
         )
+        if not (ends_own_block and widening.part is Part.BLOCKED)
     )
     yield from dict.fromkeys(
         formats.LOSSES_OF_RUN.get(widening.token, widening.token) for widening in widenings

@@ -22,7 +22,6 @@ from pic.planning.hosts.controllers import unprotected_paths
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.foreign import lost_annotations
-from pic.planning.sources.keys import PREFIX
 from pic.settings.parse import ForeignProtection, Settings
 
 
@@ -58,7 +57,7 @@ class ForeignProtectionCheck:
         merged = _with_sure_request(merged, serving)
         problems = self._report_claims(merged, to_hold)
         exposed = serving or self._find_bypassing_claims(merged, resource)
-        merged = merged.with_unsure_signs(problems[claim.ingress.key].stop for claim in exposed)
+        merged = merged.with_unsure_signs(problems[claim.ingress.key].cause for claim in exposed)
         if to_hold and (closed := self._close_paths(merged, to_hold, serving)):
             return closed
         for claim in to_hold:
@@ -74,6 +73,7 @@ class ForeignProtectionCheck:
             if claim.options.foreign_protection:
                 problems[claim.ingress.key] = lost_annotations.make_unprotected_warning(
                     claimed.host,
+                    claim.ingress,
                     claim.options,
                     hold=claim.ingress.key in waiting,
                     is_live=self._is_serving(claimed),
@@ -181,11 +181,8 @@ def _with_sure_request(merged: MergedHost, serving: Sequence[Claim]) -> MergedHo
     """
     for claim in serving:
         lost = claim.options.foreign_protection
-        for protection in filter(lost_annotations.surely_keeps_strangers_out, lost):
-            cause = (
-                f"{claim.ingress.about.title} has {protection}, which Pangolin does not apply. Add"
-                f' a login, or set {PREFIX}sso to "false" if the host should be public'
-            )
+        if any(map(lost_annotations.surely_keeps_strangers_out, lost)):
+            cause = lost_annotations.make_lost_cause(claim.host, claim.ingress, claim.options)
             return replace(merged, protection_request=ProtectionRequest(claim.ingress.about, cause))
     return merged
 

@@ -8,6 +8,7 @@ from collections.abc import Iterable
 
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
+from pic.model.troubles import Cause
 from pic.planning import block_texts
 from pic.planning.hosts.claims import ClaimedHost
 from pic.planning.ownership.inventory import Inventory
@@ -15,21 +16,24 @@ from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PREFIX
 
 
-def find_source(sources: Iterable[tuple[Ingress, IngressOptions]]) -> Ref | None:
+def find_mistake(sources: Iterable[tuple[Ingress, IngressOptions]]) -> tuple[Ref, Cause] | None:
     """Return a source with an invalid `block-access`; None if one of them asks for the block."""
     blocking = [(source, options) for source, options in sources if options.block_access]
     if not blocking or any(options.asks_for_block for _, options in blocking):
         return None
-    return blocking[0][0].about
-
-
-def make_notice(host: str, source: Ref) -> Notice:
-    """Return the warning that the invalid value of a source blocks a host."""
-    cause = f"{source.title} has an invalid value for {PREFIX}block-access"
-    problem = block_texts.make_block_problem(
-        Reason.PROTECTION_MISSING, host, cause, block_texts.describe_temporary_block
+    source, options = blocking[0]
+    key = f"{PREFIX}block-access"
+    # Under a misspelt key, the invalid value has no problem of its own.
+    usual = Cause(
+        Reason.INVALID_ANNOTATION, f"{key} is invalid", "Write true or false", facts=(key,)
     )
-    return problem.to_notice(source)
+    causes = (problem.cause for problem in options.problems if problem.annotation == key)
+    return source.about, next(causes, usual).with_source(source.annotated_title)
+
+
+def make_notice(host: str, source: Ref, cause: Cause) -> Notice:
+    """Return the warning that the invalid value of a source blocks a host."""
+    return block_texts.make_block_problem(Reason.PROTECTION_MISSING, host, cause).to_notice(source)
 
 
 def needs_lasting_block(claimed: ClaimedHost, inventory: Inventory) -> bool:

@@ -38,8 +38,10 @@ from pic.model.access_control.policy import (
 )
 from pic.model.access_control.secrets import Stamp
 from pic.model.ingress import Ingress, Key
+from pic.model.notices import Reason
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource, Resource
+from pic.model.troubles import Cause
 from pic.planning.desired import Narrowed
 from pic.planning.hosts import (
     access_merge,
@@ -145,7 +147,7 @@ class Narrower:
         if after != before:
             resource = replace(resource, spec=resource.spec.with_policy(after))
         lacks_privacy = not (after.private or awaits_new_login)
-        return Narrowed(resource, _describe_block_cause(host, emptied, lacks_privacy=lacks_privacy))
+        return Narrowed(resource, _find_block_cause(host, emptied, lacks_privacy=lacks_privacy))
 
     def _is_supported(self, rule: AccessRule) -> bool:
         return not self._rules.list_unknown_values(Access(rules=(rule,)))
@@ -337,17 +339,22 @@ def _find_emptied_list(
     return None
 
 
-def _describe_block_cause(host: _Host, emptied: Part | None, *, lacks_privacy: bool) -> str:
-    """Return why a narrowed host still admits visitors whom its sources refuse; else empty."""
+def _find_block_cause(host: _Host, emptied: Part | None, *, lacks_privacy: bool) -> Cause | None:
+    """Return why a narrowed host still admits visitors whom its sources refuse; else None."""
     claims = host.written.separate
     is_clear = not (host.unseen or any(claim.options.unclear for claim in claims))
     if is_clear and access_merge.has_disjoint_whitelists(claims):
-        return "the whitelists of its sources have no address in common"
-    if emptied:
-        return f"{PREFIX}{PASSING[emptied]} admits none of its present visitors any more"
-    if lacks_privacy and any(claim.options.access.private for claim in claims):
-        return "it should be private, and pic cannot make it so yet"
-    return ""
+        text, part = "the whitelists of its sources have no address in common", Part.EMAILS
+        fix = "Give them the same whitelist"
+    elif emptied:
+        text = f"{PREFIX}{PASSING[emptied]} admits none of its present visitors any more"
+        part, fix = emptied, ""
+    elif lacks_privacy and any(claim.options.access.private for claim in claims):
+        text, part = "it should be private, and pic cannot make it so yet", Part.PRIVATE
+        fix = ""
+    else:
+        return None
+    return Cause(Reason.PROTECTION_MISSING, text, fix, facts=(part,))
 
 
 def _list_methods(policy: AccessPolicy) -> set[Part]:

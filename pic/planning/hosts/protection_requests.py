@@ -13,7 +13,9 @@ from pic.model.access_control.coverage import Coverage, is_open, measure_coverag
 from pic.model.access_control.policy import UNSEEN_LOGIN, AccessPolicy
 from pic.model.access_control.rule_lists import Rules
 from pic.model.ingress import Ingress
-from pic.model.notices import Problem, Reason, Stop
+from pic.model.notices import Problem, Reason
+from pic.model.troubles import Cause
+from pic.planning.block_texts import make_refusal
 from pic.planning.desired import ProtectionRequest
 from pic.planning.hosts import access_merge, unclear_protection
 from pic.planning.hosts.claims import ClaimedHost, MergedHost
@@ -21,6 +23,20 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
+
+# A more telling cause takes its place if the host has one, such as a missing Secret.
+UNDEPLOYABLE = Cause(
+    Reason.PROTECTION_MISSING,
+    "its source asks for a protection that pic cannot deploy as written",
+    "Correct what the warnings about the host name",
+    facts=(Reason.PROTECTION_MISSING,),
+)
+NO_LOGIN = Cause(
+    Reason.PROTECTION_MISSING,
+    f"there is no login, in spite of {PREFIX}{REQUIRE_LOGIN}",
+    f"Add {PREFIX}sso or {PREFIX}password-secret-ref",
+    facts=(REQUIRE_LOGIN,),
+)
 
 
 def find_request(
@@ -47,15 +63,13 @@ def _list_requests(
     source: Ingress, options: IngressOptions, *, has_dashboard: bool
 ) -> Iterator[ProtectionRequest]:
     """Yield each way in which a source asks for protection, the most telling one first."""
-    title = unclear_protection.describe_source(source)
+    title = source.annotated_title
     names_login = options.sso or access_merge.has_other_login(options)
     rules_alone = AccessPolicy(rules=options.access.rules or ())
     coverage_with_login = measure_coverage(replace(rules_alone, sso=True))
     if names_login or options.protection_unreadable or not is_open(rules_alone):
-        cause = (
-            f"{title} asks for a protection that pic cannot deploy as written. Correct what the"
-            " other warnings name"
-        )
+        cause = options.mistakes[0] if options.protection_unreadable and options.mistakes else None
+        cause = (cause or UNDEPLOYABLE).with_source(title)
         yield ProtectionRequest(source.about, cause, coverage_with_login)
     elif options.require_login:
         advice = (
@@ -67,10 +81,10 @@ def _list_requests(
                 f"With an operator, a login from the dashboard does not count. Add {PREFIX}sso, or"
                 f" use the Integration API for {PREFIX}password-secret-ref"
             )
-        cause = f"{title} has {PREFIX}{REQUIRE_LOGIN}, and visitors would meet no login. {advice}"
+        cause = replace(NO_LOGIN, fix=advice).with_source(title)
         yield ProtectionRequest(source.about, cause, coverage_with_login)
     elif _only_allows(rules_alone.rules) and all(rule.names_visitors for rule in rules_alone.rules):
-        yield ProtectionRequest(source.about, _describe_allow_list(source))
+        yield ProtectionRequest(source.about, _make_allow_list_cause(source, rules_alone.rules))
     yield from unclear_protection.list_unapplied_requests(source, options)
 
 
@@ -81,10 +95,17 @@ def _only_allows(rules: Rules) -> bool:
     )
 
 
-def _describe_allow_list(source: Ingress) -> str:
-    return (
-        f"the rules of {unclear_protection.describe_source(source)} only allow, and so keep nobody"
-        " out. End them with deny cidr 0.0.0.0/0 and deny cidr ::/0"
+def _make_allow_list_cause(source: Ingress, rules: Rules) -> Cause:
+    return make_only_allowing_cause(rules).with_source(source.annotated_title)
+
+
+def make_only_allowing_cause(rules: Rules) -> Cause:
+    """Return the cause for a list of rules that is meant to admit only some visitors."""
+    return Cause(
+        Reason.RULES_ONLY_ALLOW,
+        "the rules only allow, and so would keep nobody out",
+        "End them with deny cidr 0.0.0.0/0 and deny cidr ::/0",
+        facts=tuple(map(str, rules)),
     )
 
 
@@ -92,15 +113,15 @@ def with_unsure_signs(merged: MergedHost, inventory: Inventory, notices: NoticeL
     """Return a host with the unsure signs of its sources, or refused if it is new and public."""
     claimed = merged.claimed
     is_new = _is_new(claimed, inventory)
-    signs: list[Stop] = []
+    signs: list[Cause] = []
     for claim in claimed.claims:
         signs += unclear_protection.find_unsure_signs(claim.ingress, is_new=is_new)
-        if _only_allows(claim.options.access.rules or ()):
-            signs.append(Stop(Reason.RULES_ONLY_ALLOW, _describe_allow_list(claim.ingress)))
+        if _only_allows(rules := claim.options.access.rules or ()):
+            signs.append(_make_allow_list_cause(claim.ingress, rules))
     if not signs:
         return merged
     if is_new and merged.resource and measure_coverage(merged.resource.policy) is Coverage.NONE:
-        return _refuse_host(merged, signs[0].message, notices)
+        return _refuse_host(merged, signs[0], notices)
     return merged.with_unsure_signs(signs)
 
 
@@ -135,10 +156,9 @@ def refuse_new_open_host(
     return _refuse_host(merged, request.cause, notices)
 
 
-def _refuse_host(merged: MergedHost, cause: str, notices: NoticeLog) -> MergedHost:
+def _refuse_host(merged: MergedHost, cause: Cause, notices: NoticeLog) -> MergedHost:
     claimed = merged.claimed
-    message = f"{claimed.host} is not exposed, because {cause}"
-    problem = Problem(Reason.PROTECTION_MISSING, message, claimed.host)
+    problem = make_refusal(Reason.PROTECTION_MISSING, claimed.host, cause)
     for claim in claimed.claims:
         notices.add(claim.ingress, problem)
     return merged.with_obstacle(problem, None)

@@ -9,6 +9,7 @@ from dataclasses import fields, replace
 
 from pic.model import names
 from pic.model.notices import Reason, Stop
+from pic.model.troubles import Cause, merge_causes
 from pic.planning.desired import Claimants, Desired, RefusedClaim, group_refusals_by_source
 from pic.planning.hosts.backends.backend_resolver import Resolver, Services
 from pic.planning.hosts.claiming import load_optional_planners
@@ -134,6 +135,24 @@ def _has_unclear_requirement(claimed: ClaimedHost) -> bool:
     return bool(requiring) and all(REQUIRE_LOGIN in options.unclear for options in requiring)
 
 
+def _list_mistakes(merged: MergedHost) -> Iterator[Cause]:
+    """Yield each cause for which a host waits, with its source if that is known."""
+    if merged.requested and merged.requested.rule_conflict:
+        yield merged.requested.rule_conflict.cause
+    errors = [claim.error for claim in merged.claimed.claims]
+    for claim in merged.claimed.claims:
+        if claim.error:
+            for cause in (claim.error.cause, *claim.options.mistakes):
+                yield cause.with_source(claim.ingress.annotated_title)
+    yield from (problem.cause for problem in merged.obstacles if problem not in errors)
+
+
+def _list_invalid_sso(claimed: ClaimedHost) -> Iterator[Cause]:
+    for claim in claimed.claims:
+        if problem := claim.options.invalid_sso:
+            yield problem.cause.with_source(claim.ingress.annotated_title)
+
+
 def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
     """Return the results of all hosts as one desired state."""
     claimed_hosts = [merged.claimed for merged in hosts]
@@ -143,7 +162,10 @@ def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
     unread_causes = []
     for merged in hosts:
         for problem in merged.obstacles:
-            obstacles.setdefault(merged.claimed.host, Stop(problem.reason, problem.message))
+            obstacles.setdefault(
+                merged.claimed.host,
+                Stop(problem.reason, problem.message, typed_cause=problem.typed_cause),
+            )
             if problem.reason is Reason.HOST_CONFLICT:
                 conflicts.add(merged.claimed.host)
             if problem.unread:
@@ -167,6 +189,11 @@ def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
         refused_hosts=claims.refused
         + tuple(refusal for claimed in claimed_hosts for refusal in claimed.refused),
         obstacles=obstacles,
+        mistakes={
+            merged.claimed.host: merge_causes(_list_mistakes(merged))
+            for merged in hosts
+            if merged.obstacles or (merged.requested and merged.requested.rule_conflict)
+        },
         conflicts=frozenset(conflicts),
         unread_lists=tuple(why for *_, why in sorted(unread_causes)),
         approved_moves={
@@ -216,10 +243,9 @@ def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
             claimed.host for claimed in claimed_hosts if _has_unclear_requirement(claimed)
         ),
         invalid_sso={
-            claimed.host: options.invalid_sso.stop
+            claimed.host: merge_causes(_list_invalid_sso(claimed))
             for claimed in claimed_hosts
-            for options in reversed(claimed.options)
-            if options.invalid_sso
+            if any(options.invalid_sso for options in claimed.options)
         },
         requested_access={
             merged.claimed.live.key: merged.requested

@@ -15,6 +15,7 @@ from pic.model.notices import Problem, Reason
 from pic.model.published import Published
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource
+from pic.model.troubles import Cause, Effect
 from pic.planning.hosts.claims import Claim
 from pic.planning.sources.access_values import ADMIN
 from pic.planning.sources.keys import PASSING
@@ -57,10 +58,17 @@ class RoleSlips:
         """Yield a warning with the likely list for each list of a claim that has a slip."""
         for names in _get_role_lists(claim):
             if slips := self._find_slips(names):
-                message = f"{_describe_slips(names, slips)}. pic adds no role by a guess"
+                cause = _make_slip_cause(names, slips)
+                message = f"{cause}. pic adds no role by a guess"
                 if self._live:
                     message += ", but keeps those of them that the host has"
-                yield Problem(Reason.MISTYPED_ROLES, message, claim.host)
+                yield Problem(
+                    Reason.MISTYPED_ROLES,
+                    message,
+                    claim.host,
+                    typed_cause=cause,
+                    effect=Effect.LOCKED_OUT,
+                )
 
     def _correct_claim(self, claim: Claim) -> Claim:
         written = _get_role_lists(claim)
@@ -147,12 +155,14 @@ def _get_role_lists(claim: Claim) -> Sequence[tuple[str, ...]]:
     return claim.options.role_lists or (claim.options.access.roles,)
 
 
-def _describe_slips(names: Sequence[str], slips: Mapping[str, RoleSplit]) -> str:
+def _make_slip_cause(names: Sequence[str], slips: Mapping[str, RoleSplit]) -> Cause:
     likely: list[str] = []
     for name in names:
         likely += slips[name].likely if name in slips else [name]
     items = (f'"{role}"' if "," in role else role for role in dict.fromkeys(likely))
-    return (
-        f"sso-roles names {min(slips)!r}, but Pangolin has no such role. You probably mean the list"
-        f" {', '.join(items)!r}"
+    return Cause(
+        Reason.MISTYPED_ROLES,
+        f"sso-roles names {min(slips)!r}, but Pangolin has no such role",
+        f"You probably mean the list {', '.join(items)!r}",
+        facts=tuple(slips),
     )

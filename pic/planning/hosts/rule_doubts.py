@@ -16,6 +16,7 @@ from pic.model.access_control.policy import (
 from pic.model.access_control.rule_kinds import Trait
 from pic.model.access_control.rule_lists import Rules
 from pic.model.access_control.shadowed_rules import find_shadowed_rules
+from pic.model.troubles import Cause
 
 # Some characters that a rule has to encode, with the wildcards beside them. A comma counts too,
 # because it separates the rules of an annotation.
@@ -48,8 +49,8 @@ def find_doubts(rules: Rules, *, has_login: bool) -> Iterator[RuleDoubt]:
     yield from _find_seeming_endings(rules)
 
 
-def find_missed_denials(rules: Rules, *, has_login: bool, decodes_paths: bool) -> Iterator[str]:
-    """Yield a message for each `deny` that is known to let through requests that it means.
+def find_missed_denials(rules: Rules, *, has_login: bool, decodes_paths: bool) -> Iterator[Cause]:
+    """Yield a cause for each `deny` that is known to let through requests that it means.
 
     `decodes_paths` says whether Pangolin may decode the path of a rule.
     """
@@ -59,17 +60,19 @@ def find_missed_denials(rules: Rules, *, has_login: bool, decodes_paths: bool) -
     plain = [rule for rule in denials if not rule.depends_on_version]
     for rule in denials:
         if rule in shadowed:
-            yield f"{rule} stops nobody below {shadowed[rule]}. Move it above that rule"
+            text, fix = f"stops nobody below {shadowed[rule]}", "Move it above that rule"
         elif rule in unplaced:
-            yield (
-                f"{rule} leaves paths below it open, and pic cannot add {unplaced[rule]} without"
-                " hiding an exception. Write the rule that you mean"
+            text = (
+                f"leaves paths below it open, and pic cannot add {unplaced[rule]} without hiding an"
+                " exception"
             )
+            fix = "Write the rule that you mean"
         elif rule.depends_on_version and not (decodes_paths or _is_refused_anyway(rule, plain)):
-            yield (
-                f"{rule} stops nobody, because this Pangolin does not decode the path of a rule."
-                f" {_advise_plain_path(rule)}"
-            )
+            text = "stops nobody, because this Pangolin does not decode the path of a rule"
+            fix = _advise_plain_path(rule)
+        else:
+            continue
+        yield Cause("", f"{rule} {text}", fix, facts=(str(rule),))
 
 
 def _is_refused_anyway(rule: AccessRule, denials: Iterable[AccessRule]) -> bool:

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import chain
 from typing import Any
 
 from pic.core import wording
@@ -12,10 +13,13 @@ from pic.model.operators import Schema
 from pic.model.pass_through import Option
 from pic.model.plan import Plan
 from pic.model.resources import Resource
+from pic.model.troubles import Cause
 from pic.planning.desired import Desired
 from pic.planning.hosts.claims import Claim, ClaimedHost
+from pic.planning.hosts.protection_requests import make_only_allowing_cause
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
+from pic.planning.sources.key_causes import list_facts
 from pic.planning.sources.keys import NAMES, PASSING, PREFIX
 lazy from pic.planning.hosts import rule_doubts
 
@@ -33,20 +37,19 @@ _NO_NEWT = Problem(
 
 def find_unsupported_protections(
     claims: Sequence[Claim], schema: Schema
-) -> Iterator[tuple[Claim, str]]:
-    """Yield each claim that asks for a protection which the operator lacks, with a message."""
+) -> Iterator[tuple[Claim, Cause]]:
+    """Yield each claim that asks for a protection which the operator lacks, with the cause."""
     for claim in claims:
         # Only the Integration API has roles, users, whitelists, rules, passwords and privacy.
         access = claim.options.access
         if not schema.access and access.protects:
             # `PASSING` maps each field of `Access` that restricts visitors to its annotation.
             names = [name for part, name in PASSING.items() if getattr(access, part) is not None]
-            yield (
-                claim,
-                f"the Pangolin operator does not support {', '.join(names)}, so the host would not"
-                f" be protected as you asked. {wording.advise_api(begins_sentence=True)}, or remove"
-                " the annotation",
-            )
+            text = f"the Pangolin operator does not support {', '.join(names)}"
+            fix = f"{wording.advise_api(begins_sentence=True)}, or remove the annotation"
+            written = claim.ingress.annotations
+            facts = (list_facts(PREFIX + name, written.get(PREFIX + name)) for name in names)
+            yield claim, Cause(Reason.PROTECTION_UNSUPPORTED, text, fix, facts=(*chain(*facts),))
 
 
 def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan:
@@ -66,7 +69,7 @@ def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan
         if resource.policy.has_login and resource.policy.widest_level is AccessLevel.PUBLIC:
             hosts_with_skipped_login.add(resource.host)
     held = (
-        change.with_outcome("stays as it is, and a rule skips its login")
+        replace(change, meanwhile="stays as it is, and a rule skips its login")
         if change.host in hosts_with_skipped_login and change.verdict is Verdict.WEAKENED
         else change
         for change in plan.held
@@ -118,7 +121,8 @@ def _check_allow_only_lists(resources: Sequence[Resource], desired: Desired) -> 
                 f" deny cidr 0.0.0.0/0 and deny cidr ::/0 below them{place}"
             )
             source = _choose_notice_source(resource, desired)
-            yield Notice(Reason.RULES_ONLY_ALLOW, source, message, resource.host)
+            cause = make_only_allowing_cause(policy.rules)
+            yield Notice(Reason.RULES_ONLY_ALLOW, source, message, resource.host, typed_cause=cause)
 
 
 def _check_doubtful_rules(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
@@ -159,25 +163,20 @@ def _check_skipped_logins(resources: Sequence[Resource], desired: Desired) -> It
             if rule.action == ALLOW
         ]
         if allow_rules and planned.has_login and planned.enabled and not planned.blocked:
-            message = (
-                f"a rule that pic did not set skips the login ({', '.join(map(str, allow_rules))})."
-                f" {describe_skipped_login_remedy(allow_rules)}"
-            )
-            yield Notice(
-                Reason.LOGIN_SKIPPED,
-                _choose_notice_source(resource, desired),
-                message,
-                resource.host,
-            )
+            cause = make_skipped_login_cause(allow_rules)
+            source = _choose_notice_source(resource, desired)
+            yield Notice(Reason.LOGIN_SKIPPED, source, str(cause), resource.host, typed_cause=cause)
 
 
-def describe_skipped_login_remedy(rules: Sequence[AccessRule]) -> str:
-    """Return advice on rules from the dashboard that skip a login."""
-    advice = "Delete the rule in Pangolin's dashboard"
+def make_skipped_login_cause(rules: Sequence[AccessRule]) -> Cause:
+    """Return the cause for rules from the dashboard that skip a login."""
+    names = tuple(map(str, rules))
+    fix = "Delete the rule in Pangolin's dashboard"
     # A rule that allows everyone cancels the login, so keeping it is no option.
-    if any(rule.concerns_everyone or rule.is_ambiguous for rule in rules):
-        return advice
-    return f"{advice}, or add it to the annotation {PREFIX}rules"
+    if not any(rule.concerns_everyone or rule.is_ambiguous for rule in rules):
+        fix += f", or add it to the annotation {PREFIX}rules"
+    text = f"a rule that pic did not set skips the login ({', '.join(names)})"
+    return Cause(Reason.LOGIN_SKIPPED, text, fix, facts=names)
 
 
 def _choose_notice_source(resource: Resource, desired: Desired) -> Ref:

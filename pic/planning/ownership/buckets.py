@@ -54,6 +54,7 @@ class Buckets:
         old_records = _group_by_bucket(stored.records)
         new_hosts = _group_by_bucket(hosts)
         new_records = _group_by_bucket(records)
+        acceptances = self.memory.acceptances
         kept_hosts: dict[str, HostEntry] = {}
         kept_records: dict[str, RecordEntry] = {}
         buckets: dict[str, Bucket] = {}
@@ -71,13 +72,18 @@ class Buckets:
                 cluster_id=self.cluster_id,
                 serial=max(bucket.serial, self.serials.get(digit, 0)),
                 pihole=pihole,
+                acceptances={
+                    host: known
+                    for host, known in acceptances.items()
+                    if choose_bucket(host) == digit
+                },
             )
             is_same = bucket_hosts == old_hosts[digit] and bucket_records == old_records[digit]
             if not is_same or current != stored.buckets.get(digit):
                 bucket_records = self._without_expired(bucket_records)
                 bucket_hosts = self._select_host_entries(bucket_hosts, bucket_records)
                 bucket = replace(current, serial=current.serial + 1)
-            if bucket_hosts or bucket_records:
+            if bucket_hosts or bucket_records or bucket.acceptances:
                 kept_hosts.update(bucket_hosts)
                 kept_records.update(bucket_records)
                 buckets[digit] = bucket

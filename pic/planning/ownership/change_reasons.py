@@ -20,7 +20,7 @@ from pic.model.notices import Ref, Stop
 from pic.model.plan import Plan
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
 from pic.model.resources import LiveResource, Resource, make_record_id
-from pic.planning.desired import Cause, Desired, group_refusals_by_source
+from pic.planning.desired import Desired, RemovalCause, group_refusals_by_source
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.markers import select_managed_records
 from pic.planning.ownership.plan_request import PlanRequest
@@ -36,7 +36,7 @@ type Refusals = Mapping[Key, Mapping[str, Stop]]
 
 def explain_host_removals(
     request: PlanRequest, inventory: Inventory, desired: Desired, refusals: Refusals
-) -> dict[Key, Cause]:
+) -> dict[Key, RemovalCause]:
     """Return why each live object of this stack is not desired, by namespace and name."""
     hosts = {resource.host for resource in desired.resources}
     reasons = _RemovalReasons(request, ignored=desired.ignored, refusals=refusals)
@@ -47,7 +47,7 @@ def explain_host_removals(
 
 def explain_lost_protection(
     request: PlanRequest, inventory: Inventory, desired: Desired
-) -> dict[str, Cause]:
+) -> dict[str, RemovalCause]:
     """Return, by host, the cause that a report gives if the host ends up without a protection.
 
     For a live host that loses its login or its block, the cause names the annotation that is
@@ -83,20 +83,20 @@ def explain_lost_protection(
         routes = (
             owner.about.title for owner in with_routes_as_owners(resource, desired, sources).owners
         )
-        causes[resource.host] = Cause(f"the host comes from {' and '.join(routes)}")
+        causes[resource.host] = RemovalCause(f"the host comes from {' and '.join(routes)}")
     for host, lost_names in lost.items():
         planned = with_routes_as_owners(hosts[host], desired, sources)
         entry = request.memory.find_entry(host)
         is_imposed = entry and all(_IMPOSED_MARKS[name] in entry.marks for name in lost_names)
         causes[host] = (
-            Cause("its owner had not asked for that, and what has caused it is gone")
+            RemovalCause("its owner had not asked for that, and what has caused it is gone")
             if is_imposed
             else explain_missing_annotations(planned, sources, lost_names)
         )
     return causes
 
 
-def explain_record_removals(request: PlanRequest, desired: Desired) -> dict[Key, Cause]:
+def explain_record_removals(request: PlanRequest, desired: Desired) -> dict[Key, RemovalCause]:
     """Return why each live DNS record of this stack is not desired, by host and IP family."""
     ids = set(map(make_record_id, desired.records))
     reasons = _RemovalReasons(
@@ -111,11 +111,11 @@ def explain_record_removals(request: PlanRequest, desired: Desired) -> dict[Key,
     }
 
 
-def _join_causes(causes: Iterable[Cause]) -> Cause:
+def _join_causes(causes: Iterable[RemovalCause]) -> RemovalCause:
     """Return several causes as one, without repetitions."""
     unique = list(dict.fromkeys(causes))
     origins = dict.fromkeys(cause.origin for cause in unique if cause.origin)
-    return Cause("; ".join(cause.text for cause in unique), ", ".join(origins))
+    return RemovalCause("; ".join(cause.text for cause in unique), ", ".join(origins))
 
 
 def find_garbage_collected_hosts(
@@ -152,7 +152,7 @@ class _RemovalReasons:
         self._refusals = refusals
         self._ingresses = request.snapshot.index_sources()
 
-    def explain_host(self, live: LiveResource) -> Cause:
+    def explain_host(self, live: LiveResource) -> RemovalCause:
         """Return why a live object is not planned, with a part for each of its sources."""
         if outside := self._explain_unlisted_namespace(live.namespace):
             return outside
@@ -163,11 +163,11 @@ class _RemovalReasons:
             for owner in live.sources
         ]
         kind = names.SERVICE if live.port else names.INGRESS
-        return _join_causes(reasons) if reasons else Cause(f"no {kind} asks for the host")
+        return _join_causes(reasons) if reasons else RemovalCause(f"no {kind} asks for the host")
 
-    def explain_record(self, host: str, entry: RecordEntry | None) -> Cause:
+    def explain_record(self, host: str, entry: RecordEntry | None) -> RemovalCause:
         """Return why a DNS record is not planned, given its entry in the register, if any."""
-        unknown_source = Cause("no Ingress requests the record")
+        unknown_source = RemovalCause("no Ingress requests the record")
         if entry is None:
             return unknown_source
         kind, _, name = entry.source.partition("/")
@@ -182,13 +182,13 @@ class _RemovalReasons:
             about, change
         )
 
-    def _explain_unlisted_namespace(self, namespace: str) -> Cause | None:
+    def _explain_unlisted_namespace(self, namespace: str) -> RemovalCause | None:
         """Return the cause that `pic:namespaces` leaves a namespace out; None if pic reads it."""
         if not self._settings.namespaces or namespace in self._settings.namespaces:
             return None
-        return Cause(f"{wording.name_setting('namespaces')} does not list {namespace}")
+        return RemovalCause(f"{wording.name_setting('namespaces')} does not list {namespace}")
 
-    def _explain_source_change(self, about: Ref, change: str) -> Cause:
+    def _explain_source_change(self, about: Ref, change: str) -> RemovalCause:
         """Return the change of a source as a cause, such as "Ingress shop/web was deleted".
 
         If the source still exists, `change` is the rest of the sentence, such as "no longer has a
@@ -197,12 +197,14 @@ class _RemovalReasons:
         name = about.title
         source = self._ingresses.get(about.key)
         if about.kind == names.GATEWAY:
-            return Cause(f"no route asks for the host through {name} any more")
+            return RemovalCause(f"no route asks for the host through {name} any more")
         if not self._settings.reads_kind(about.kind):
-            return Cause(f"{wording.name_setting('sources')} does not list the kind of {name}")
+            return RemovalCause(
+                f"{wording.name_setting('sources')} does not list the kind of {name}"
+            )
         if source:
-            return Cause(f"{name} {change}", source.origin)
-        return Cause(f"{name} {self._describe_absence(about)}")
+            return RemovalCause(f"{name} {change}", source.origin)
+        return RemovalCause(f"{name} {self._describe_absence(about)}")
 
     def _describe_absence(self, about: Ref) -> str:
         """Return the phrase for a source that is not in the snapshot, such as "was deleted".
@@ -247,7 +249,7 @@ def with_routes_as_owners(
 
 def explain_missing_annotations(
     resource: Resource, ingresses: Mapping[Key, Ingress], lost_names: Collection[str]
-) -> Cause:
+) -> RemovalCause:
     """Return why a host lacks a protection, such as "Ingress shop/web has no annotation ...".
 
     The text has a part for each source of the host. It is empty if none is in `ingresses`.
@@ -272,7 +274,7 @@ def explain_missing_annotations(
     if not gateways:
         return cause
     inherited = f", and inherits none from {', '.join(dict.fromkeys(gateways))}"
-    return Cause(f"{cause.text}{inherited}", cause.origin)
+    return RemovalCause(f"{cause.text}{inherited}", cause.origin)
 
 
 def find_dropped_annotations(
@@ -337,7 +339,7 @@ def may_have_pangolins_login(entry: HostEntry, live: LiveResource | None) -> boo
     return live is not None and live.is_observed and serialise.is_of_old_release(entry.spec_hash)
 
 
-def _explain_annotation(ingress: Ingress, name: str) -> Cause:
+def _explain_annotation(ingress: Ingress, name: str) -> RemovalCause:
     """Return a sentence that gives the value of a source's annotation, or says it is missing.
 
     If `sso` is missing, the sentence also names the annotations for roles and users, `MEMBERS`,
@@ -351,4 +353,4 @@ def _explain_annotation(ingress: Ingress, name: str) -> Cause:
     elif name == SSO and ingress.annotations.keys().isdisjoint(members):
         # Each of these requires a login, and any of them may have been the last to be removed.
         says = f"{says}, {' or '.join(members)}"
-    return Cause(f"{ingress.about.title} {says}", ingress.origin)
+    return RemovalCause(f"{ingress.about.title} {says}", ingress.origin)

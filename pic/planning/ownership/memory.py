@@ -27,6 +27,7 @@ from pic.model.marks import FlagMark
 from pic.model.notices import Held
 from pic.model.published import Known
 from pic.model.register import (
+    AcceptedFacts,
     AnyEntry,
     GoneBy,
     HostEntry,
@@ -91,6 +92,7 @@ class Memory:
         follow_ups: The changes that would be held after each move that a user could approve, by the
             move's digest.
         new_names: The new name of each host whose rename in the dashboard pic follows.
+        acceptances: What a person has accepted of the findings of each host.
     """
 
     ownership: Ownership
@@ -106,6 +108,7 @@ class Memory:
     carried: Register = NO_REGISTER
     follow_ups: Mapping[str, FollowUp] = frozendict()
     new_names: Mapping[str, str] = frozendict()
+    acceptances: Mapping[str, AcceptedFacts] = frozendict()
 
     def follow_renames(self, new_names: Mapping[str, str]) -> Memory:
         """Return a memory in which each new name has the history of its old name.

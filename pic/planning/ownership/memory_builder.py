@@ -98,6 +98,9 @@ def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings
         other_stacks=find_other_stacks(snapshot, (ownership.stack, ownership.earlier), settings),
         # These are the state's copies of the buckets that the register lacks or has in older form.
         carried=carried,
+        acceptances=(adopted or NO_REGISTER).acceptances
+        | register.acceptances
+        | carried.acceptances,
         writes=snapshot.writes.get(ownership.stack, NO_WRITES).with_failed(
             snapshot.failures.get(ownership.stack, ())
         ),

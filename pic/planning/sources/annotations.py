@@ -20,7 +20,10 @@ from pic.model.backends import ALLOWED_SCHEMES, SCHEME_ALIASES, HealthCheck, Rew
 from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
+from pic.model.troubles import Cause
+from pic.planning.sources import key_causes
 from pic.planning.sources.foreign import peers
+from pic.planning.sources.key_causes import MOST_SHOWN as MOST_SHOWN  # noqa: PLC0414 - exported
 from pic.planning.sources.keys import (
     ACCESS_AS_CODE,
     HEALTH_CHECK,
@@ -88,8 +91,7 @@ _PROTECTING_WORDS = re.compile(
 # The first action of a list of rules, after the punctuation and the comments of YAML.
 _FIRST_ACTION = re.compile(r"""([-\s\["']|#.*\n)*(allow|deny|pass)\b""", re.IGNORECASE)
 
-# How much of a key, and how many keys, a message shows.
-MOST_SHOWN = 120
+# How many keys a message shows.
 MOST_KEYS = 10
 # A longer value is not parsed. Kubernetes allows 256 KiB of annotations on an object.
 LONGEST_VALUE = 4096
@@ -122,6 +124,7 @@ class IngressOptions:
         foreign_protection: Annotations of another controller that protect the hosts, unless one
             of pic's annotations decides who gets in.
         unusable: The first value for which the hosts stay as they are; None if `is_kept` is false.
+        mistakes: The cause of each such value.
         access: Who gets in. A credential (password, PIN or basic auth) names its Secret.
         require_login: The hosts need a login, which may come from Pangolin's dashboard.
         block_by_mistake: `block_access` is true only because of an invalid value.
@@ -170,6 +173,7 @@ class IngressOptions:
     has_imposed_sso: bool = field(default=False, compare=False)
     problems: tuple[Problem, ...] = field(default=(), compare=False)
     unusable: Problem | None = field(default=None, compare=False)
+    mistakes: tuple[Cause, ...] = field(default=(), compare=False)
 
     @property
     def asks_for_block(self) -> bool:
@@ -393,8 +397,10 @@ def with_misplaced_keys(
     metadata.annotations".
     """
     shown = tuple(keys[:MOST_KEYS])
-    message = f"pic does not read {', '.join(map(str, shown))}. Write it {place}. Until then {KEPT}"
-    problem = Problem(Reason.UNKNOWN_ANNOTATION, message, misplaced=shown)
+    text = f"pic does not read {', '.join(map(str, shown))}"
+    cause = Cause(Reason.UNKNOWN_ANNOTATION, text, f"Write it {place}", facts=tuple(map(str, keys)))
+    message = f"{cause}. Until then {KEPT}"
+    problem = Problem(Reason.UNKNOWN_ANNOTATION, message, misplaced=shown, typed_cause=cause)
     problems = (*options.problems, problem)
     meant = {LOOK_ALIKES.resolve_key(misplaced.key) for misplaced in keys}
     return replace(
@@ -402,6 +408,7 @@ def with_misplaced_keys(
         is_kept=True,
         stops_host=True,
         unusable=options.unusable or problem,
+        mistakes=(*options.mistakes, cause),
         problems=problems,
         credential_unreadable=options.credential_unreadable
         or not _CREDENTIAL_OR_PRIVATE_KEYS.isdisjoint(meant),
@@ -497,6 +504,7 @@ class _Reader:
             protection_unreadable=not RESTRICTING.isdisjoint(self.unreadable),
             unreadable=RESTRICTING.intersection(self.unreadable),
             unusable=next(iter([*name_errors, *self.unreadable.values()]), None),
+            mistakes=tuple(problem.cause for problem in self.unreadable.values()),
             problems=tuple(self.problems),
         )
 
@@ -532,7 +540,10 @@ class _Reader:
         source's hosts as they are.
         """
         for alike in self.look_alikes:
-            problem = Problem(Reason.UNKNOWN_ANNOTATION, _describe_look_alike(alike))
+            cause = _make_look_alike_cause(alike)
+            problem = Problem(
+                Reason.UNKNOWN_ANNOTATION, _describe_look_alike(alike), typed_cause=cause
+            )
             self.problems.append(problem)
             if _is_risky_typo(alike):
                 self.unreadable[alike.name] = problem
@@ -549,11 +560,14 @@ class _Reader:
             if near := suggest_name(name):
                 hint = f"did you mean {PREFIX}{near}?"
             message = f"{PREFIX}{name} is not a known annotation; {hint}"
-            if resembles_protection(f"{PREFIX}{name}", self.values.get(name)):
-                problem = Problem(Reason.UNKNOWN_ANNOTATION, f"{message} Until then {KEPT}")
+            key, value = f"{PREFIX}{name}", self.values.get(name)
+            cause = key_causes.make_unknown_key_cause(
+                key, value, near, is_sure=False, has_sso="sso" in self.values
+            )
+            problem = Problem(Reason.UNKNOWN_ANNOTATION, message, typed_cause=cause)
+            if resembles_protection(key, value):
+                problem = replace(problem, message=f"{message} Until then {KEPT}")
                 self.unreadable[name] = problem
-            else:
-                problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
             self.problems.append(problem)
 
     def report_invalid_value(self, name: str, allowed: str, effect: str = "") -> None:
@@ -570,17 +584,18 @@ class _Reader:
         # The value may be a template variable that no tool has replaced.
         if variable := describe_unfilled((value or "")[:1024]):
             shown = f"{shown} ({variable})"
-        message = (
-            f"{PREFIX}{name} is {shown}, but must be {allowed}. Until it is corrected,"
-            f" {effect or describe_invalid_effect(name)}"
-        )
+        key = f"{PREFIX}{name}"
+        text = f"{key} is {shown}, but must be {allowed}"
+        facts = key_causes.list_facts(key, value)
+        cause = Cause(Reason.INVALID_ANNOTATION, text, "Correct the value", facts=facts)
+        message = f"{text}. Until it is corrected, {effect or describe_invalid_effect(name)}"
         if value is None and name in RESTRICTING:
             message += (
                 ". But kubectl apply drops an annotation without a value, so a new host would then"
                 " lack this protection, and may be public. If the value begins with #, put it in"
                 " quotes"
             )
-        problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=f"{PREFIX}{name}")
+        problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=key, typed_cause=cause)
         self.problems.append(problem)
         self.invalid[name] = problem
         if not effect and name not in STOP_NOTHING:
@@ -778,6 +793,14 @@ def _is_risky_typo(alike: LookAlike) -> bool:
     if alike.name == VISIBILITY:
         return (alike.value or "").strip().lower() not in ("public", *FALSE)
     return alike.name in WHO_PASSES
+
+
+def _make_look_alike_cause(alike: LookAlike) -> Cause:
+    cause = key_causes.make_unknown_key_cause(alike.key, alike.value, alike.name, is_sure=True)
+    if not alike.is_label:
+        return cause
+    text = f"{alike.key[:MOST_SHOWN]} is a label"
+    return replace(cause, text=text, fix=f"Write it as the annotation {PREFIX}{alike.name}")
 
 
 def _describe_look_alike(alike: LookAlike) -> str:

@@ -13,6 +13,7 @@ from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Problem, Reason
 from pic.model.register import hash_source
 from pic.model.snapshot import Snapshot
+from pic.model.troubles import Cause
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.keys import PREFIX, SECRET_REFS
@@ -106,16 +107,20 @@ def check_secret(
     `namespace/name`. Without `pic:readSecrets`, no Secret can be used.
     """
     key = f"{PREFIX}{SECRET_REFS[credential]}"
+    secret = secrets.get(Stamp.of(name)[:2], Secret())
     if not settings.read_secrets:
-        why = (
-            f"pic does not read the Secret {name}. The platform team has to set"
-            f" {wording.name_setting('readSecrets')} to true. The Secret must also exist, with the"
-            f" label {LABEL}=true and a value for {' and '.join(KEYS[credential])}"
+        advice = (
+            f"The platform team has to set {wording.name_setting('readSecrets')} to true. The"
+            f" Secret must also exist, with the label {LABEL}=true and a value for"
+            f" {' and '.join(KEYS[credential])}"
         )
-    else:
-        secret = secrets.get(Stamp.of(name)[:2], Secret())
-        why = secret.get_obstacle(credential)
-    return Problem(Reason.SECRET_UNUSABLE, f"{key}: {why}", annotation=key) if why else None
+        secret = Secret(problem=f"pic does not read the Secret {name}", advice=advice)
+    if not (why := secret.get_obstacle(credential)):
+        return None
+    facts = () if secret.is_unread else (f"{key}={Stamp.of(name).secret}",)
+    reason = Reason.SECRET_UNUSABLE
+    cause = Cause(reason, f"{key}: {why}", secret.advice, facts=facts, is_unread=secret.is_unread)
+    return Problem(reason, str(cause), annotation=key, typed_cause=cause)
 
 
 def check_invisible_characters(access: Access, secrets: Secrets, host: str) -> Iterator[Problem]:

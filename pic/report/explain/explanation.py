@@ -21,7 +21,7 @@ from pic.planning.explain import readings
 from pic.planning.explain.explanation import DEFAULT, Claimant, Explanation, Fact, PathFact
 from pic.planning.explain.host_index import CREATED, RecordFact
 from pic.planning.explain.past import LEFT, REASONS
-from pic.planning.explain.steps import LinkResult, find_failure_cause, is_down, is_shown
+from pic.planning.explain.steps import LinkResult, find_failure_cause, is_block, is_down, is_shown
 from pic.planning.host_views import (
     HostState,
 )
@@ -110,8 +110,7 @@ def _select_other_notices(explained: Explanation, steps: Sequence[LinkResult]) -
         explained.virtual_host and explained.virtual_host.logins and AccessMethods.of(explained)
     )
     for told in groups.omit_hold_notices(explained.held, explained.notices):
-        stop = told.extends or told.stop
-        if stop == explained.stop or is_shown(stop, steps):
+        if told.stop.cause == explained.stop.cause or is_shown(told.stop, steps):
             continue
         if told.reason is Reason.UNKNOWN_FILTER and steps and _only_lacks_filters(explained):
             continue  # an approval would not bring the Middleware back
@@ -174,6 +173,8 @@ def _describe_fault(explained: Explanation, steps: Sequence[LinkResult]) -> str:
     is_broken = any(
         step.state is State.BROKEN and step.link is not Link.PROTECTION for step in steps
     )
+    if any(map(is_block, steps)):
+        return f"down (access: {_describe_live_access(explained)})"
     if live is None or explained.change == CREATED or not is_broken:
         return ""
     if live.is_bare or not live.policy.enabled:

@@ -17,14 +17,16 @@ from pic.model.notices import Ending, Level, Notice, SourceAccount
 from pic.model.read_failures import ReadFailure, are_hosts_unread
 from pic.model.register import parse_time
 from pic.model.resources import LiveResource, Resource
+from pic.model.troubles import Trouble
 from pic.planning.classification import Action
 from pic.planning.explain.explanation import Claimant, Explainer, Explanation
 from pic.planning.explain.host_index import CREATED
 from pic.planning.explain.past import HostHistory, What
-from pic.planning.explain.steps import LinkResult
+from pic.planning.explain.steps import LinkResult, list_troubles
 from pic.planning.host_views import (
     HostState,
 )
+from pic.report import troubles as words
 from pic.report.explain import chain, explanation
 from pic.report.explain.access_summary import AccessMethods
 from pic.report.explain.chain import Entry
@@ -41,6 +43,7 @@ LATELY = timedelta(days=7)
 DNS_ONLY = "dns"
 
 _CHANGES = ("held", "removed", "moved", "changed", "new", "")
+_TO_APPROVE = "To approve"
 # pic does not look after these, so a page shows them only if it is asked for everything.
 ASIDE = frozenset({HostState.IGNORED, HostState.GONE})
 
@@ -50,11 +53,13 @@ class Concern:
     """A reason why a host needs attention.
 
     Attributes:
-        digest: Approves the change, if the concern is a held change.
+        digest: Approves a held change, or accepts a finding.
+        lead: The words before the command with that digest.
     """
 
     text: str
     digest: str = ""
+    lead: str = _TO_APPROVE
 
 
 @dataclass(frozen=True, slots=True)
@@ -221,13 +226,15 @@ def build_row(explained: Explanation, says: StatusLookup = lambda _: SILENT) -> 
         who=_format_cell(access.sentence, LONGEST_SENTENCE)
         if (access := AccessMethods.of(explained))
         else "",
-        concerns=tuple(_list_concerns(explained, errors)),
+        concerns=tuple(_list_concerns(explained, errors, list_troubles(steps))),
         readiness=readiness,
         waiting=explained.view.waiting,
     )
 
 
-def _list_concerns(explained: Explanation, errors: Sequence[LinkResult]) -> Iterator[Concern]:
+def _list_concerns(
+    explained: Explanation, errors: Sequence[LinkResult], troubles: Sequence[Trouble]
+) -> Iterator[Concern]:
     for held in explained.held:
         [block] = notice_blocks.build_held_blocks([held])
         text = " ".join(block.details)
@@ -236,15 +243,21 @@ def _list_concerns(explained: Explanation, errors: Sequence[LinkResult]) -> Iter
             text = f"This {'DNS record' if '/' in held.host else 'host'} {block.label}. {text}"
         digest = "" if held.digest in explained.unoffered else held.approval
         yield Concern(_format_cell(text, LONGEST_SENTENCE), digest)
+    for trouble in troubles:
+        subject = "Accepted: this host" if trouble.is_accepted else "This host"
+        text = f"{subject} {words.describe_trouble(trouble)}"
+        lead = words.describe_acceptance(trouble)
+        yield Concern(_format_cell(text, LONGEST_SENTENCE), trouble.digest, lead)
     texts = [f"The last deployment failed. {explained.failure}"] if explained.failure else []
     texts += [error.message for error in errors]
-    quoted = {error.repeats for error in errors} - {None}
-    if explained.ending is Ending.REFUSED:
+    quoted = {error.repeats.cause for error in errors if error.repeats}
+    quoted.update(cause for trouble in troubles for cause in trouble.causes)
+    if explained.ending is Ending.REFUSED and explained.stop.cause not in quoted:
         texts.append(explained.stop.message)
-        quoted.add(explained.stop)
+        quoted.add(explained.stop.cause)
     is_offer = dict.fromkeys(filter(None, texts), False)
     for notice in groups.omit_hold_notices(explained.held, explained.notices):
-        if notice.level is Level.WARNING and notice.extends not in quoted:
+        if notice.level is Level.WARNING and notice.typed_cause not in quoted:
             is_offer[notice.message] = bool(get_offered_digest(notice.remedy))
     for text, ends_with_command in is_offer.items():
         line = " ".join(text.split())
@@ -285,7 +298,7 @@ def _build_attention(shown: HostRow) -> Attention | None:
     if shown.after == AccessLevel.PUBLIC:
         concerns = (Concern("The next deployment makes this host public."), *concerns)
         label = AccessLevel.PUBLIC
-    if any(concern.digest for concern in concerns):
+    if any(concern.digest and concern.lead == _TO_APPROVE for concern in concerns):
         label = HostState.HELD
     return Attention(shown.host, label, concerns) if label else None
 

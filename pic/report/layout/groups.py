@@ -62,25 +62,29 @@ def group_by_reason(notices: Sequence[Notice]) -> list[Group]:
 def group_by_cause(notices: Sequence[Notice]) -> list[Group]:
     """Return the groups by reason, split so that the first notice of each speaks for all.
 
-    One reason may have many causes. Notices have the same one if they blame the same annotation,
-    and if their messages differ in few words, such as the name of a Service.
+    One reason may have many causes. Notices without a typed cause have the same one if they blame
+    the same annotation, and if their messages differ in few other words, such as a Service's name.
     """
     found = []
     for group in group_by_reason(notices):
-        causes: list[tuple[str, set[str], list[Notice]]] = []
+        causes: dict[object, list[tuple[set[str], list[Notice]]]] = {}
         for notice in group.notices:
             if notice.stands_alone:
                 found.append(Group(group.level, group.reason, (notice,)))
                 continue
             words = _extract_words(notice)
-            for annotation, first_words, members in causes:
-                is_alike = len(words & first_words) >= _ALIKE * len(words | first_words)
-                if is_alike and annotation == notice.annotation:
+            alike = causes.setdefault(notice.typed_cause or notice.annotation, [])
+            for first_words, members in alike:
+                if len(words & first_words) >= _ALIKE * len(words | first_words):
                     members.append(notice)
                     break
             else:
-                causes.append((notice.annotation, words, [notice]))
-        found += [Group(group.level, group.reason, tuple(members)) for *_, members in causes]
+                alike.append((words, [notice]))
+        found += [
+            Group(group.level, group.reason, tuple(members))
+            for alike in causes.values()
+            for _, members in alike
+        ]
     return found
 
 

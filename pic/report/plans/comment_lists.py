@@ -35,7 +35,7 @@ class BlockList:
 
 def build_lists(review: Review) -> list[BlockList]:
     """Return the lists of warnings, changes, kept records and notes; none of them is empty."""
-    warnings = [notice for notice in review.notices if notice.level is Level.WARNING]
+    warnings = [notice for notice in review.further_notices if notice.level is Level.WARNING]
     found = (
         *build_notice_lists(review, Level.WARNING),
         *_build_change_lists(review, warnings if len(warnings) <= groups.FEW else ()),

@@ -19,11 +19,13 @@ from pic.model.plan import OutsideExposure, Plan
 from pic.model.read_failures import are_hosts_unread, serialise_read_failures
 from pic.model.resources import LiveRecord, LiveResource, Record
 from pic.model.serialise import Json, dump_held, dump_key
+from pic.model.troubles import Trouble
 from pic.planning.changes import Changes, Update
 from pic.planning.classification import Action, HostChange, classify_changes
 from pic.planning.explain.explanation import Explainer
 from pic.planning.guard.refusals import Refusal
 from pic.planning.record_changes import RecordChanges
+from pic.report import troubles as words
 from pic.report.layout import groups
 from pic.report.layout.blocks import Block
 from pic.report.plans import possible_holds
@@ -62,6 +64,7 @@ class Review:
         changes_settings: Whether the branch changes settings whose effect it cannot show.
         perhaps_removed: The hosts that the base refuses, and that the branch no longer asks for.
             Files do not show whether the stack still has them from an earlier commit.
+        perhaps_live: The hosts that the base refuses, and that the branch adds or would block.
         newly_refused: The hosts that pic refuses with the branch, and not on the base. Only an
             offline review has them.
         render_failure: How the renderer has failed; empty if it has not. Each report begins with
@@ -72,7 +75,7 @@ class Review:
             from `pic:defaultLogin`, and so may be public.
         findings: Why the check of protections would fail after a deployment, unless it would
             without the branch too.
-        outages: The mistakes of each host that the branch blocks without asking for a block.
+        outages: Those of hosts that the branch blocks without asking for a block.
     """
 
     project: str
@@ -98,19 +101,26 @@ class Review:
     caveat: str = ""
     changes_settings: bool = False
     perhaps_removed: tuple[str, ...] = ()
+    perhaps_live: tuple[str, ...] = ()
     render_failure: str = ""
     newly_refused: tuple[str, ...] = ()
     hold_doubt: str = ""
     assumed_logins: tuple[str, ...] = ()
-    findings: Sequence[Block] = ()
-    outages: Mapping[str, Sequence[str]] = frozendict()
+    findings: Sequence[Trouble] = ()
+    outages: Sequence[Trouble] = ()
 
     @property
     def further_notices(self) -> tuple[Notice, ...]:
-        """The notices without the one about `render_failure`."""
-        if not self.render_failure:
-            return self.notices
-        return tuple(notice for notice in self.notices if notice.about != RENDER_COMMAND)
+        """The notices without the one about `render_failure`, and those that a finding cites."""
+        notices = words.omit_cited(self.notices, self.findings)
+        return tuple(
+            it for it in notices if not (self.render_failure and it.about == RENDER_COMMAND)
+        )
+
+    @property
+    def failures(self) -> list[Trouble]:
+        """The findings that are not accepted."""
+        return [finding for finding in self.findings if finding.fails_run]
 
     @property
     def openings(self) -> list[HostChange]:
@@ -154,6 +164,7 @@ class Review:
             shown
         ).keys()
         remarks = {host: self.remarks.get(host, "") for host in hosts}
+        remarks |= {finding.host: "" for finding in self.findings if finding.host in remarks}
         if self.hold_doubt:
             withheld = (held.host for held in self.changes.held if held.is_withheld)
             remarks |= dict.fromkeys(withheld, f"the host is blocked only {possible_holds.IF_HELD}")
@@ -349,18 +360,17 @@ def as_json(review: Review) -> Json:
     - `assumedLogins`: The changed hosts of an offline review that may be public in spite of
       `pic:defaultLogin`, if any.
     - `findings`: Why a deployment would fail its check of protections, if it would. Each has a
-      `host`, the `finding` in a few words, and its `details`.
+      `host`, the `finding` in a few words, its `details`, its `source`, what `visitors` meet, and
+      a `digest` if one accepts it.
     - `blockedByMistake`: The hosts that the branch blocks without asking for a block, if any.
     - `perhapsRemoved`: The refused hosts that the branch of an offline review drops, if any.
+    - `perhapsLive`: The refused hosts that it adds or blocks, and that may exist already.
     - `updated`: The changed hosts, including those that pic takes over. Such an entry has the id
       of the resource in `takenOver`. `loses` names the dashboard's settings that an update deletes.
     """
     changes = review.changes
     gone = [{"host": entry.host, **dump_key(entry.key)} for entry in changes.collected]
-    findings = [
-        {"host": block.name, "finding": block.label, "details": list(block.details)}
-        for block in review.findings
-    ]
+    findings = list(map(words.as_json, review.failures))
     unrendered = list(map(_serialise_unrendered, review.unrendered))
     return {
         **({"renderFailure": review.render_failure} if review.render_failure else {}),
@@ -399,9 +409,10 @@ def as_json(review: Review) -> Json:
         **({"unrendered": unrendered} if unrendered else {}),
         "removed": [_serialise_removal(live, changes) for live in changes.removed],
         **({"perhapsRemoved": list(review.perhaps_removed)} if review.perhaps_removed else {}),
+        **({"perhapsLive": list(review.perhaps_live)} if review.perhaps_live else {}),
         **({"assumedLogins": list(review.assumed_logins)} if review.assumed_logins else {}),
         **({"findings": findings} if findings else {}),
-        **({"blockedByMistake": list(review.outages)} if review.outages else {}),
+        **({"blockedByMistake": [it.host for it in review.outages]} if review.outages else {}),
         **({"gone": gone} if gone else {}),
         "moved": [
             {

@@ -11,6 +11,7 @@ from pic.model.access_control.policy import AccessLevel
 from pic.model.files import Change
 from pic.model.notices import Level, Reason
 from pic.model.read_failures import ReadFailure
+from pic.report import troubles as words
 from pic.report.layout import groups
 from pic.report.layout.blocks import format_sentence
 from pic.report.plans import accounts, possible_holds
@@ -69,16 +70,15 @@ def format_concern_counts(review: Review) -> list[str]:
     """Return how many changes are held, hosts are newly refused, and warnings there are."""
     # The warnings about what was not read are shown even if the target branch has them too.
     new = "" if review.hidden_notices is None or review.partial else "new "
-    warnings = (
-        sum(notice.level is Level.WARNING for notice in review.notices) + review.is_still_served
-    )
+    uncited = words.omit_cited(review.notices, review.findings)
+    warnings = sum(notice.level is Level.WARNING for notice in uncited) + review.is_still_served
     parts = [
         _format_count(
             len(review.changes.held), possible_holds.LABEL if review.hold_doubt else "held"
         ),
         _format_count(len(review.newly_refused), "host refused", "hosts refused"),
         _format_count(
-            len({finding.name for finding in review.findings}),
+            len(review.failures),
             "host would fail the check",
             "hosts would fail the check",
         ),
@@ -103,16 +103,22 @@ def describe_uncompared_records(review: Review) -> str:
     return _RECORDS_UNREAD if review.has_records and not review.changes.records.compared else ""
 
 
-def describe_possible_removals(review: Review) -> str:
-    """Return the line that names the hosts that a deployment may remove; empty for none."""
-    hosts = review.perhaps_removed
-    if not hosts:
-        return ""
-    pronoun = "it" if len(hosts) == 1 else "them"
-    return (
-        f"The branch no longer asks for {groups.format_first_names(hosts)}, which pic refuses on"
-        f" the base. If an earlier commit has published {pronoun}, a deployment removes {pronoun}."
-    )
+def describe_refused_on_base(review: Review) -> str:
+    """Return the line about the hosts that the base refuses, and that may be online; else empty."""
+    sentences = []
+    if hosts := review.perhaps_removed:
+        pronoun = "it" if len(hosts) == 1 else "them"
+        sentences.append(
+            f"The branch no longer asks for {groups.format_first_names(hosts)}, which pic refuses"
+            f" on the base. If an earlier commit has published {pronoun}, a deployment removes"
+            f" {pronoun}."
+        )
+    if hosts := review.perhaps_live:
+        sentences.append(
+            f"pic refuses {groups.format_first_names(hosts)} on the base, but an earlier commit may"
+            f" have published {'it' if len(hosts) == 1 else 'them'} already."
+        )
+    return " ".join(sentences)
 
 
 def describe_later_approval(review: Review) -> str:

@@ -14,6 +14,7 @@ from pic.model.read_failures import ReadFailure, are_hosts_unread
 from pic.model.resources import Record, Resource
 from pic.planning.changes import Changes
 from pic.planning.classification import find_newly_public_hosts
+from pic.report import troubles as words
 from pic.report.layout import blocks, groups
 from pic.report.layout.blocks import Block
 from pic.report.plans import notice_blocks, possible_holds
@@ -29,7 +30,6 @@ STILL_SERVED = "Pangolin may still serve the removed hosts"
 HELD = "Held: needs your approval"
 REFUSED = "Refused: this plan cannot be deployed"
 HELD_LATER = "Held: the deployment will ask for an approval"
-FINDINGS = "A deployment would fail its check of protections"
 WARNINGS = "Warnings"
 CHANGES = "Changes"
 NOTES = "Notes"
@@ -265,7 +265,7 @@ def render_changes(
 
 
 def render_review(review: Review, view: View = USUAL) -> str:
-    """Return a review: a refusal, held changes, warnings, changes, notes, and the counts."""
+    """Return a review: a refusal, held changes, warnings, changes, notes, findings, and counts."""
     if review.is_wrong_cluster:
         # The rest would compare the stack with Ingresses that are not its own.
         return _render_refusal(review)
@@ -276,11 +276,11 @@ def render_review(review: Review, view: View = USUAL) -> str:
         _render_refusal(review) if review.refusals else "",
         _render_review_holds(review),
         _render_warnings_and_changes(replace(review, notices=notices), view),
-        blocks.format_section(FINDINGS, review.findings),
         _render_kept_records(review.held_records),
         _render_notes(review.further_notices, view),
         _render_further_reading(review.further_notices, view),
         render_sources(review.sources, view, doubts_holds=bool(review.hold_doubt)),
+        words.format_prediction(review.findings, _choose_approval(review)),
         "\n".join(
             filter(
                 None,
@@ -289,7 +289,8 @@ def render_review(review: Review, view: View = USUAL) -> str:
                     if view.verbose
                     else summary.describe_hidden_notices(review),
                     make_visible(review.caveat),
-                    make_visible(summary.describe_possible_removals(review)),
+                    make_visible(summary.describe_refused_on_base(review)),
+                    make_visible(words.mention_accepted(review.findings)),
                     summary.format_totals(review),
                 ),
             )
@@ -306,7 +307,11 @@ def _render_review_holds(review: Review) -> str:
     if review.offline:
         listed = review.with_assumed_logins(notice_blocks.build_grouped_held_blocks(held))
         return blocks.format_section(HELD_LATER, listed)
-    return render_held(held, wording.get_renderer().with_stack(review.stack).advise_approval)
+    return render_held(held, _choose_approval(review))
+
+
+def _choose_approval(review: Review) -> Callable[[str], str]:
+    return wording.get_renderer().with_stack(review.stack).advise_approval
 
 
 def render_proposal(review: Review, view: View, doubts: Sequence[Notice] = ()) -> str:

@@ -1,16 +1,21 @@
 """Treats the base commit's plan as deployed, so that the guard can judge a branch. No I/O."""
 
+from collections.abc import Collection
 from dataclasses import replace
 
 from pic.model.host_status import NO_STATUS, PlanState
+from pic.model.ingress import Ingress
 from pic.model.notices import Ending, format_approval_digests
 from pic.model.plan import Plan
 from pic.model.register import Register, RegisterStatus
 from pic.model.resources import LiveRecord
 from pic.model.snapshot import Snapshot
 from pic.planning.decision_log import FullDecisionLog
+from pic.planning.sources import annotations
+from pic.planning.sources.keys import NAMES, PREFIX, REQUIRE_LOGIN
 from pic.run import plan_steps
 from pic.run.stack_config import StackConfig
+from pic.settings.parse import ForeignProtection
 from pic.targets import registry
 
 
@@ -20,13 +25,15 @@ class Baseline:
     Every change that the guard would hold counts as approved.
     """
 
-    def __init__(self, config: StackConfig, snapshot: Snapshot) -> None:
-        """Plan the base's files against an empty stack."""
+    def __init__(
+        self, config: StackConfig, snapshot: Snapshot, earlier: Plan | None = None
+    ) -> None:
+        """Plan the base's files against an empty stack, or after an `earlier` deployment."""
         self._config = config
         self._snapshot = snapshot
         self._settings = config.settings
         # `build_deployed_snapshot` reads the plan, so with an empty plan nothing is live.
-        self.plan = Plan()
+        self.plan = earlier or Plan()
         self._simulate_deployment()
 
     def _simulate_deployment(self) -> None:
@@ -54,6 +61,24 @@ class Baseline:
             for host in _select_hosts_by_ending(self.plan, Ending.REFUSED)
             if self.plan.statuses.get(host, NO_STATUS).exposure in (PlanState.REFUSED, None)
         }
+
+    def assume_online(self, hosts: Collection[str]) -> Baseline:
+        """Return the baseline if some refused hosts were online before their sources' mistakes."""
+        flawed = {
+            source.about
+            for source in self.plan.sources
+            if any(outcome.host in hosts for outcome in source.hosts)
+        }
+        sources = tuple(
+            _without_mistakes(source) if source.about in flawed else source
+            for source in self._snapshot.ingresses
+        )
+        # With this value, no protection of another controller refuses a host.
+        lenient = replace(self._settings, foreign_protection=ForeignProtection.WARN)
+        earlier = Baseline(
+            replace(self._config, settings=lenient), replace(self._snapshot, ingresses=sources)
+        )
+        return Baseline(self._config, self._snapshot, earlier.plan)
 
     def list_dropped_refused_hosts(self, branch: Plan) -> tuple[str, ...]:
         """Return the hosts that the base refuses, and that the branch no longer asks for.
@@ -93,6 +118,14 @@ class Baseline:
                 LiveRecord(record.host, record.ip, ours=True) for record in self.plan.records
             )
         return replace(snapshot, live=live, records=records)
+
+
+def _without_mistakes(source: Ingress) -> Ingress:
+    """Return a source with only those of pic's annotations that it can deploy."""
+    invalid = annotations.read(source.annotations, namespace=source.namespace).invalid
+    sound = {f"{PREFIX}{name}" for name in NAMES if name not in (*invalid, REQUIRE_LOGIN)}
+    kept = {key: value for key, value in source.annotations.items() if key in sound}
+    return replace(source, annotations=kept, labels={})
 
 
 def _select_hosts_by_ending(plan: Plan, *endings: Ending) -> set[str]:

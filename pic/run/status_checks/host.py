@@ -1,7 +1,7 @@
 """Collects the register's entry, the plan and the notices of each live host, for the checks."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from pic.core.remedies import Deploy
@@ -9,10 +9,11 @@ from pic.model import field_paths, serialise
 from pic.model.decisions import (
     Closed,
 )
-from pic.model.notices import NO_STOP, Notice, Problem, Reason, Stop
+from pic.model.notices import NO_STOP, Notice, Reason, Stop
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource, Resource
-from pic.run.run_context import RunContext
+from pic.model.troubles import Effect, Trouble
+from pic.run.context import RunContext
 from pic.run.status_checks.in_force import ExpectedAccess
 from pic.run.status_checks.written import WrittenAccessReader, read_deployed_access
 
@@ -31,9 +32,7 @@ class HostUnderCheck:
         notices: The notices about the host at objects in those namespaces.
         differing: The path of each field that the next run changes, such as `spec.tunnelRef`.
         stop: Why planning keeps the host as it is.
-        is_kept_down: Whether the plan blocks or removes the host, although its sources want it up.
-        rule_conflict: Why the rules of its sources would together refuse everyone, if they would.
-        invalid_sso: The mistake of a source whose `sso` is neither true nor false.
+        outage: Why the plan takes or keeps the host down, although its sources want it up.
         is_abandoned: Whether no source asks for the host, and pic expects none to arrive.
         is_closing: Whether the plan is the first to block the host in place of deleting it.
         is_unwanted_port: Whether it is a port that the plan lacks, because its Service asks for
@@ -48,9 +47,7 @@ class HostUnderCheck:
     notices: Sequence[Notice]
     differing: Sequence[str]
     stop: Stop = NO_STOP
-    is_kept_down: bool = False
-    rule_conflict: Problem | None = None
-    invalid_sso: Stop | None = None
+    outage: Trouble | None = None
     is_abandoned: bool = False
     is_closing: bool = False
     is_unwanted_port: bool = False
@@ -85,9 +82,13 @@ class HostUnderCheck:
 
 
 def list_hosts_to_check(
-    context: RunContext, reader: WrittenAccessReader, *, by_plan: bool
+    context: RunContext,
+    reader: WrittenAccessReader,
+    *,
+    by_plan: bool,
+    hosts: Collection[str] | None = None,
 ) -> Iterator[HostUnderCheck]:
-    """Yield each live host of the stack, with the entry and the plan to compare it to.
+    """Yield each live host of the stack, or some `hosts`, with the entry and the plan for it.
 
     Without `by_plan`, a host is compared only with what the register says pic has deployed.
     """
@@ -96,7 +97,9 @@ def list_hosts_to_check(
     desired = context.log.desired
     resources = {resource.key: resource for resource in plan.resources}
     changed_fields = {update.live.key: update.fields for update in context.changes.updated}
-    kept_down = context.kept_down
+    outages = {
+        it.host: it for it in plan.troubles if it.effect in (Effect.BLOCKED, Effect.HELD_DOWN)
+    }
     asked_for = {*desired.claimants, *(refusal.host for refusal in desired.refused_hosts)}
     closed = {host for host, decided in plan.decisions.items() if isinstance(decided.fate, Closed)}
     notices = defaultdict(list)
@@ -104,6 +107,8 @@ def list_hosts_to_check(
         for name in set(notice.named_hosts):
             notices[name].append(notice)
     for live in reader.inventory.ours:
+        if hosts is not None and live.host not in hosts:
+            continue
         entry = memory.find_entry(live.host) or HostEntry(live.host, *live.key)
         planned = resources.get(live.key)
         # `tenants` are the namespaces that own a host behind a Gateway.
@@ -133,7 +138,6 @@ def list_hosts_to_check(
         ]
         if planned and _has_planned_users(live, planned):
             differing = [path for path in differing if not path.startswith(_USERS)]
-        requested = desired.requested_access.get(live.key)
         is_closed_by_service = (live.namespace, live.host) in desired.closed_ports
         yield HostUnderCheck(
             live=live,
@@ -144,9 +148,7 @@ def list_hosts_to_check(
             notices=own_notices,
             differing=differing,
             stop=desired.obstacles.get(live.host, NO_STOP),
-            is_kept_down=live.host in kept_down,
-            rule_conflict=requested.rule_conflict if requested else None,
-            invalid_sso=desired.invalid_sso.get(live.host),
+            outage=outages.get(live.host),
             is_abandoned=live.host not in asked_for and not memory.is_awaited(live.host),
             is_closing=live.host in closed and not entry.closed,
             is_unwanted_port=live.is_observed and is_closed_by_service and planned is None,

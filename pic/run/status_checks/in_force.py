@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 
 from pic.core import text
 from pic.model import formats
-from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.access import CREDENTIALS, DENY
 from pic.model.access_control.policy import (
     LOGINS,
     MEMBERS,
@@ -19,13 +19,14 @@ from pic.model.access_control.policy import (
     Part,
     is_bypassed,
 )
-from pic.model.access_control.rule_lists import RuleAdded, RuleRemoved
+from pic.model.access_control.rule_lists import RuleAdded, RuleRemoved, Rules
 from pic.model.access_control.widening import WayInAdded, Widening, find_widenings
 from pic.model.knowledge import Basis
-from pic.model.notices import Reason, Stop
-from pic.model.problems import HostProblem, make_not_in_force, make_unverified
+from pic.model.notices import Reason
+from pic.model.problems import HostProblem, Risk, make_gap, make_not_in_force, make_unverified
 from pic.model.resources import LiveResource
-from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
+from pic.model.troubles import Cause, merge_causes
+from pic.planning.hosts.protection_requests import NO_LOGIN
 
 _MOST_NAMED = 3
 
@@ -49,12 +50,12 @@ class ExpectedAccess:
 
     policy: AccessPolicy = OPEN
     requires_login: bool = False
-    obstacles: tuple[Stop, ...] = ()
+    obstacles: tuple[Cause, ...] = ()
     outdated: Collection[str] = ()
     is_deployed: bool = False
     reduced: AccessPolicy | None = None
     requires_removal: bool = False
-    missed_denials: Sequence[str] = ()
+    missed_denials: Sequence[Cause] = ()
 
     @property
     def needs_login(self) -> bool:
@@ -68,13 +69,20 @@ class ExpectedAccess:
         return self.needs_login or policy.blocked or bool(policy.rules or self.obstacles)
 
 
-def find_gaps(expected: ExpectedAccess, live: LiveResource) -> Iterator[HostProblem]:
-    """Yield why a host admits more visitors than expected, or why pic cannot rule that out."""
+def find_gaps(
+    expected: ExpectedAccess, live: LiveResource, known_rules: Rules = ()
+) -> Iterator[HostProblem]:
+    """Yield why a host admits more visitors than expected, or why pic cannot rule that out.
+
+    The host counts as lacking the `known_rules`, which the caller reports itself.
+    """
     if expected.requires_removal:
         # Unlike a host, a port has this gap even while it is disabled.
         yield make_not_in_force("it is still open, although its Service asks to close it")
         return
     actual = select_comparable_policy(live)
+    if known_rules:
+        actual = replace(actual, rules=tuple(it for it in actual.rules if it not in known_rules))
     if expected.reduced and lacks_only_ways_in(expected, actual):
         expected = replace(expected, policy=expected.reduced, obstacles=())
     if why := _describe_unread_access(expected, live):
@@ -84,17 +92,24 @@ def find_gaps(expected: ExpectedAccess, live: LiveResource) -> Iterator[HostProb
 
 
 def _find_shortfalls(expected: ExpectedAccess, actual: AccessPolicy) -> Iterator[HostProblem]:
-    """Yield the most telling way in which a host that is not closed admits too many visitors."""
+    """Yield the ways in which a host that is not closed admits too many visitors."""
+    shortfall = _find_shortfall(expected, actual)
     if expected.obstacles:
-        yield _make_obstacle_problem(expected.obstacles[0], actual)
-    elif shortfall := _describe_shortfall(expected, actual):
-        yield make_not_in_force(shortfall)
+        # With an obstacle, pic may misread who should get in. So it does not name the further
+        # visitors, but each of them is a new fact for whoever has accepted the obstacle.
+        facts = shortfall.facts if shortfall else ()
+        facts += () if actual.has_login else (formats.FACT_NO_LOGIN,)
+        for cause in merge_causes(expected.obstacles):
+            yield _make_obstacle_problem(cause, actual, facts)
+    elif shortfall:
+        yield make_gap(shortfall)
     elif expected.requires_login and not (actual.has_login or actual.certificate):
-        advice = f"Add {PREFIX}sso or {PREFIX}password-secret-ref"
-        yield make_not_in_force(f"it has no login, in spite of {REQUIRE_LOGIN}", advice)
-    elif expected.missed_denials:
-        message, _, advice = expected.missed_denials[0].rpartition(". ")
-        yield make_not_in_force(message, advice)
+        yield make_gap(replace(NO_LOGIN, facts=(*NO_LOGIN.facts, *_list_admitting_rules(actual))))
+    yield from map(make_gap, expected.missed_denials)
+
+
+def _list_admitting_rules(policy: AccessPolicy) -> list[str]:
+    return [str(rule) for rule in policy.rules if rule.action != DENY]
 
 
 def select_comparable_policy(live: LiveResource) -> AccessPolicy:
@@ -108,7 +123,7 @@ def lacks_only_ways_in(expected: ExpectedAccess, actual: AccessPolicy) -> bool:
     """Say whether a serving host has obstacles, and admits nobody extra in spite of them."""
     if expected.reduced is None or is_closed(actual):
         return False
-    return not _describe_shortfall(replace(expected, policy=expected.reduced), actual)
+    return not _find_shortfall(replace(expected, policy=expected.reduced), actual)
 
 
 def is_closed(policy: AccessPolicy) -> bool:
@@ -144,29 +159,37 @@ def _select_lists_to_compare(asked: AccessPolicy, actual: AccessPolicy) -> list[
     return [part for part in in_use if part in asked.managed]
 
 
-def _make_obstacle_problem(cause: Stop, actual: AccessPolicy) -> HostProblem:
-    why = f"({cause.reason}): {cause.message}"
-    if cause.reason == Reason.SECRET_UNUSABLE and actual.credentials:
-        problem = make_unverified(f"it keeps a login that pic cannot compare with its Secret {why}")
-    else:
-        problem = make_not_in_force(f"it lacks a protection that its annotations ask for {why}")
-    return replace(problem, repeats=cause)
+def _make_obstacle_problem(
+    cause: Cause, actual: AccessPolicy, facts: tuple[str, ...]
+) -> HostProblem:
+    if cause.facts:
+        cause = replace(cause, facts=(*cause.facts, *facts))
+    gap = replace(make_gap(cause), is_unapplied=True)
+    # The host keeps a login that pic cannot compare with its Secret.
+    is_unverified = cause.reason == Reason.SECRET_UNUSABLE and bool(actual.credentials)
+    return replace(gap, risk=Risk.UNVERIFIED) if is_unverified else gap
 
 
-def _describe_shortfall(expected: ExpectedAccess, actual: AccessPolicy) -> str:
-    """Describe how a host that is not closed admits more visitors than expected; else empty."""
+def _find_shortfall(expected: ExpectedAccess, actual: AccessPolicy) -> Cause | None:
+    """Return the most telling way in which a host admits too many visitors, with all facts."""
     asked = expected.policy
+    found: list[tuple[str, Sequence[str]]] = []
     if missing := name_missing_protection(asked, actual):
-        return f"it lacks the {missing} that it should have"
-    if ways_in := _list_extra_ways_in(expected, actual):
+        found.append((f"it lacks the {missing} that it should have", [formats.FACT_MISSING]))
+    if widenings := _list_extra_ways_in(expected, actual):
         limit = "pic has allowed" if expected.is_deployed else "its annotations ask for"
-        return f"it lets in more visitors than {limit} ({format_first_names(ways_in)})"
+        ways_in = format_first_names(list(map(_describe_way_in, widenings)))
+        tokens = [widening.token for widening in widenings]
+        found.append((f"it lets in more visitors than {limit} ({ways_in})", tokens))
     if is_bypassed(actual, asked):
-        return "it lets anyone in"
+        found.append(("it lets anyone in", [formats.FACT_BYPASSED]))
     for credential in asked.credentials:
         if credential in expected.outdated and credential in actual.credentials:
-            return f"its {CREDENTIALS[credential]} may not be the one that its Secret has now"
-    return ""
+            text = f"its {CREDENTIALS[credential]} may not be the one that its Secret has now"
+            found.append((text, [credential]))
+    if not found:
+        return None
+    return Cause("", found[0][0], facts=tuple(fact for _, facts in found for fact in facts))
 
 
 def name_missing_protection(asked: AccessPolicy, actual: AccessPolicy) -> str:
@@ -180,7 +203,7 @@ def name_missing_protection(asked: AccessPolicy, actual: AccessPolicy) -> str:
     return ""
 
 
-def _list_extra_ways_in(expected: ExpectedAccess, actual: AccessPolicy) -> list[str]:
+def _list_extra_ways_in(expected: ExpectedAccess, actual: AccessPolicy) -> list[Widening]:
     """Return the login methods, members and rules by which unexpected visitors get in."""
     asked = expected.policy
     parts = set(LOGINS) if asked.has_login else set()
@@ -192,7 +215,7 @@ def _list_extra_ways_in(expected: ExpectedAccess, actual: AccessPolicy) -> list[
     # Where no login is expected, an `allow` matters only if it gets past a `deny`.
     allowed = replace(allowed, was_read_without_login=not allowed.has_login)
     widenings = find_widenings(allowed, actual)
-    return [_describe_way_in(widening) for widening in widenings if widening.part in parts]
+    return [widening for widening in widenings if widening.part in parts]
 
 
 def _describe_way_in(widening: Widening) -> str:

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from pic.model.access_control.policy import AccessPolicy, make_declared_policy
 from pic.model.notices import Reason
-from pic.model.problems import HostProblem, make_not_in_force
+from pic.model.problems import HostProblem, make_gap
 from pic.model.proxies import MatchKind
 from pic.planning.guard.proxies import lost_logins, opt_ins
 from pic.planning.hosts.proxies.virtual_hosts import ServedObject, VirtualHost
@@ -29,7 +29,8 @@ def find_problems(
             virtual_host, host.entry.proxy, host.live.policy, unlisted, host.owners
         )
         if any(route.about.namespace in host.owners for route in logins.routes_with_lost_login):
-            yield replace(make_not_in_force(warning.message), repeats=warning.stop)
+            # Its own digest approves the loss, so it has no facts to accept.
+            yield make_gap(replace(warning.stop.cause, facts=()))
     sources = {source.about for source in reader.find_sources(host.live, host.entry)}
     for served in virtual_host.served:
         if served.about not in sources and _has_say(served, host):
@@ -59,16 +60,15 @@ def _check_annotations(served: ServedObject, host: HostUnderCheck) -> Iterator[H
     )
     for gap in find_gaps(expected, host.live):
         message = f"{served.shown} asks to protect the host, but {gap.message}"
-        yield replace(gap, message=message, advice=advice)
+        cause = gap.typed_cause and gap.typed_cause.with_source(served.about.title)
+        yield replace(gap, message=message, advice=advice, typed_cause=cause)
 
 
 def _read_expected_access(served: ServedObject, actual: AccessPolicy) -> ExpectedAccess:
     route = served.routes[0]
     options = opt_ins.parse_route_options(route)
     asked = make_declared_policy(options.access, sso=options.sso, blocked=options.block_access)
-    obstacles = []
-    if options.protection_unreadable and options.unusable:
-        obstacles.append(options.unusable.stop)
+    obstacles = options.mistakes if options.protection_unreadable else ()
     unmet_keys = (
         [*wrong_keys.find_unmet_keys(route.source, options, actual)] if route.source else []
     )

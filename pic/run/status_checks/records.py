@@ -8,7 +8,7 @@ from pic.core.remedies import Deploy
 from pic.model.problems import ReadyState
 from pic.model.register import RecordEntry
 from pic.model.resources import Family, Record
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 
 UNKNOWN = "unknown"
 STATES = (ReadyState.ERROR.value, ReadyState.PENDING.value, UNKNOWN, ReadyState.READY.value)

@@ -11,11 +11,12 @@ from pic.model import field_paths
 from pic.model.notices import Reason
 from pic.model.problems import HostProblem, Link, ReadyState, Risk, make_remark
 from pic.model.snapshot import Snapshot
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.run.status_checks import age, kept, outages, protection, uncontrolled
 from pic.run.status_checks.backends import Backends
 from pic.run.status_checks.host import HostUnderCheck, list_hosts_to_check
 from pic.run.status_checks.in_force import ExpectedAccess, find_gaps
+from pic.run.status_checks.troubles import TroubleCollector
 from pic.run.status_checks.written import WrittenAccessReader
 lazy from pic.run.status_checks import proxy_routes
 
@@ -50,7 +51,7 @@ def build_checked_report(
             row = row.with_problems(
                 *_check_tunnel_exists(host, snapshot), *_check_against_plan(host, row)
             )
-            row = row.with_problems(*_check_unknown_members(host), *_check_slips(host))
+            row = row.with_problems(*_check_unknown_members(host))
             by_key[row.key] = age.with_age(replace(row, owners=host.owners), host, snapshot.now)
     for row in uncontrolled.list_rows(context, reader) if by_plan else ():
         by_key[row.key] = by_key.get(row.key, row).with_problems(*row.problems)
@@ -58,20 +59,23 @@ def build_checked_report(
         if why := context.changes.failed.get(row.host):
             message = f"its last change failed: {why}"
             by_key[key] = row.with_problems(HostProblem(Link.RESOURCE, ReadyState.ERROR, message))
-    return sort_rows(by_key.values())
+    return sort_rows(TroubleCollector(context).with_troubles([*by_key.values()], by_plan=by_plan))
 
 
 def list_risky_rows(
-    context: RunContext, rows: Iterable[StatusRow], just_written: Collection[str]
+    context: RunContext,
+    rows: Iterable[StatusRow],
+    just_written: Collection[str],
+    hosts: Collection[str] | None = None,
 ) -> Sequence[StatusRow]:
     """Return the rows of `build_checked_report` that have a risk, without its other checks.
 
-    A host that is only predicted to be live needs no row from its target.
+    A host that is only predicted to be live needs no row from its target. `hosts` limits the check.
     """
     by_key = {row.key: row for row in rows}
     backends = Backends(context.snapshot, context.settings)
     reader = WrittenAccessReader(context)
-    for host in list_hosts_to_check(context, reader, by_plan=True):
+    for host in list_hosts_to_check(context, reader, by_plan=True, hosts=hosts):
         live = host.live
         row = by_key.get(live.key) or StatusRow(live.host, *live.key, readiness=ReadyState.READY)
         by_key[live.key] = _with_missing_protections(
@@ -100,12 +104,20 @@ def _with_missing_protections(
         gaps = find_gaps(ExpectedAccess(requires_removal=True), host.live)
         return row.with_problems(*(gap.with_remedy(Deploy()) for gap in gaps))
     if row.host not in just_written and _lacks_confirmation(row, host):
-        unverified = (replace(problem, risk=Risk.UNVERIFIED) for problem in row.problems)
+        unverified = (_as_unconfirmed(problem, row) for problem in row.problems)
         row = replace(row, problems=tuple(unverified))
     row = row.with_problems(*protection.find_problems(host))
     if virtual_host is None:
         return row
     return row.with_problems(*proxy_routes.find_problems(host, virtual_host, reader))
+
+
+def _as_unconfirmed(problem: HostProblem, row: StatusRow) -> HostProblem:
+    status = f" (status: {row.phase})" if row.phase else ""
+    text = ": ".join(
+        filter(None, (f"the operator has not confirmed its protection{status}", problem.message))
+    )
+    return replace(problem, risk=Risk.UNVERIFIED, message=text)
 
 
 def _lacks_confirmation(row: StatusRow, host: HostUnderCheck) -> bool:
@@ -150,15 +162,6 @@ def _check_unknown_members(host: HostUnderCheck) -> Iterator[HostProblem]:
     notices = host.select_notices(Reason.INVALID_ANNOTATION)
     for stop in dict.fromkeys(notice.stop for notice in notices if notice.host):
         yield replace(make_remark(stop.message), repeats=stop)
-
-
-def _check_slips(host: HostUnderCheck) -> Iterator[HostProblem]:
-    """Yield an error for mistyped roles or `sso`. That admits nobody new, so it is no risk."""
-    stops = [notice.stop for notice in host.select_notices(Reason.MISTYPED_ROLES)]
-    for stop in dict.fromkeys(filter(None, (*stops, host.invalid_sso))):
-        yield HostProblem(
-            Link.RESOURCE, ReadyState.ERROR, stop.message, reason=stop.reason, repeats=stop
-        )
 
 
 def _check_tunnel_exists(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:

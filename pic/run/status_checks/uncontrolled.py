@@ -13,16 +13,17 @@ from pic.cluster.status import StatusRow
 from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.model import names
-from pic.model.access_control.policy import UNKNOWN
+from pic.model.access_control.policy import UNKNOWN, Part
 from pic.model.notices import Reason
-from pic.model.problems import HostProblem, ReadyState, make_not_in_force, make_unverified
+from pic.model.problems import HostProblem, ReadyState, make_gap, make_unverified
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource
+from pic.model.troubles import Cause
 from pic.planning.desired import Claimants
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import has_lost_conflict
 from pic.planning.sources.selection import check_host_policy
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.run.status_checks.in_force import ExpectedAccess, find_gaps
 from pic.run.status_checks.written import WrittenAccessReader
 from pic.targets import registry as targets
@@ -47,6 +48,9 @@ def list_rows(context: RunContext, reader: WrittenAccessReader) -> Iterator[Stat
                 is_direct=True,
                 owners=entry.tenants or (entry.namespace,),
             )
+            is_taken = live.host in context.plan.hosts or _is_held(context, live.host)
+            if is_taken and not live.policy.private:
+                gaps = [gap.without_facts() for gap in gaps]  # The take-over ends them.
             yield row.with_problems(*(replace(gap, advice=advice) for gap in gaps))
 
 
@@ -102,7 +106,8 @@ def _make_claimants_entry(host: str, claimants: Claimants) -> HostEntry:
 
 def _check_resource(expected: ExpectedAccess, live: LiveResource) -> list[HostProblem]:
     if live.policy.private and expected.policy.blocked:
-        return [make_not_in_force("the members of a private resource get past its block")]
+        text = "the members of a private resource get past its block"
+        return [make_gap(Cause("", text, facts=(f"{Part.PRIVATE} {live.pangolin_id}",)))]
     # For its own hosts, pic remembers what it has not read. Here it has nothing to remember.
     if not live.routing.is_read:
         why = live.routing.why or "it has not read the resource yet"
@@ -116,9 +121,13 @@ def _choose_advice(context: RunContext, live: LiveResource) -> str:
         return "pic does not control that private resource. Delete it in Pangolin's dashboard"
     if host in context.plan.hosts:
         return f"pic has not taken its resource over yet. {wording.format_sentence(Deploy())}"
-    if any(change.host == host for change in context.plan.held):
+    if _is_held(context, host):
         return "pic changes nothing at its resource until you approve the held take-over"
     return (
         "pic does not control its resource. Protect it in Pangolin's dashboard, or resolve why the"
         " host is refused"
     )
+
+
+def _is_held(context: RunContext, host: str) -> bool:
+    return any(change.host == host for change in context.plan.held)

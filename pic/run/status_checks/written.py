@@ -9,9 +9,10 @@ from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.coverage import Coverage, measure_coverage
 from pic.model.access_control.policy import OPTIONAL, AccessPolicy, Part, make_declared_policy
 from pic.model.ingress import Ingress
-from pic.model.notices import Reason, Stop
+from pic.model.notices import Reason
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource, Resource
+from pic.model.troubles import Cause
 from pic.planning.guard.rules.protectors import Protectors
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import access_merge, logins, member_lists, target_limits, written_access
@@ -22,7 +23,7 @@ from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.ownership.unconfirmed_writes import find_unverified_credentials
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PASSING
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.run.status_checks import further_ways, wrong_keys
 from pic.run.status_checks.in_force import ExpectedAccess
 from pic.targets import registry as targets
@@ -78,7 +79,7 @@ class WrittenAccessReader:
         snapshot = self._snapshot
         written = written_access.read_sources(sources, entry, snapshot, self._settings)
         claims = written.combined
-        obstacles: list[Stop] = []
+        obstacles: list[Cause] = []
         unseen = self._find_unseen_annotations(entry, sources)
         access = NO_ACCESS
         if snapshot.schema.access:
@@ -89,7 +90,9 @@ class WrittenAccessReader:
                 self.inventory,
                 self._settings,
             )
-            obstacles += (problem.stop for _, problem in flaws)
+            obstacles += (
+                problem.cause.with_source(claim.ingress.annotated_title) for claim, problem in flaws
+            )
             claims = RoleSlips(snapshot.published, entry, live).correct_claims(checked.claims)
             access = self._merge_access(claims, entry)
         obstacles += self._find_unclear_protections(claims)
@@ -125,7 +128,7 @@ class WrittenAccessReader:
             return frozenset()
         return written_access.find_unseen_annotations(entry, sources)
 
-    def _list_unmet_signs(self, live: LiveResource) -> Sequence[Stop]:
+    def _list_unmet_signs(self, live: LiveResource) -> Sequence[Cause]:
         """Return the signs of a protection that pic does not apply, if a host is public."""
         requested = self._requested_access.get(live.key)
         is_public = measure_coverage(live.policy) is Coverage.NONE
@@ -136,7 +139,7 @@ class WrittenAccessReader:
             return [sign for sign in signs if sign.reason is not Reason.FOREIGN_PROTECTION]
         return signs
 
-    def _list_missed_denials(self, asked: AccessPolicy, live: LiveResource) -> list[str]:
+    def _list_missed_denials(self, asked: AccessPolicy, live: LiveResource) -> list[Cause]:
         if not asked.rules:
             return []
         published = self._snapshot.published
@@ -195,18 +198,19 @@ class WrittenAccessReader:
             return False
         return not (access.roles or access.users or access.rules or access.private)
 
-    def _find_unclear_protections(self, claims: Sequence[Claim]) -> Iterator[Stop]:
+    def _find_unclear_protections(self, claims: Sequence[Claim]) -> Iterator[Cause]:
         """Yield each protection that is invalid, misspelt, or unknown to the target."""
         for claim in claims:
-            if claim.options.protection_unreadable and claim.options.unusable:
-                yield claim.options.unusable.stop
-        for _, message in target_limits.find_unsupported_protections(claims, self._snapshot.schema):
-            yield Stop(Reason.PROTECTION_UNSUPPORTED, message)
+            for cause in claim.options.mistakes if claim.options.protection_unreadable else ():
+                yield cause.with_source(claim.ingress.annotated_title)
+        schema = self._snapshot.schema
+        for claim, cause in target_limits.find_unsupported_protections(claims, schema):
+            yield cause.with_source(claim.ingress.annotated_title)
 
 
 def _find_unmet_keys(
     sources: Sequence[Ingress], claims: Sequence[Claim], live: LiveResource
-) -> Iterator[Stop]:
+) -> Iterator[Cause]:
     for claim in claims:
         yield from wrong_keys.find_unmet_keys(claim.ingress, claim.options, live.policy)
     # A Gateway that has routes makes no claim of its own.

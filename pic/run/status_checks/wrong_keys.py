@@ -6,16 +6,17 @@ a block or that `deny` meets it.
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pic.model.access_control import rule_proof
 from pic.model.access_control.access import DENY
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.access_control.rule_lists import Rules
 from pic.model.ingress import Ingress
-from pic.model.notices import Reason, Stop
+from pic.model.troubles import Cause
 from pic.planning.hosts import unclear_protection
 from pic.planning.sources import annotations
-from pic.planning.sources.annotations import MOST_SHOWN, PREFIX, IngressOptions
+from pic.planning.sources.annotations import PREFIX, IngressOptions
 from pic.run.status_checks import other_paths
 
 _REFUSING_WORDS = re.compile(r"(?<!un)block|deny|denied|black-?list", re.IGNORECASE)
@@ -23,30 +24,22 @@ _REFUSING_WORDS = re.compile(r"(?<!un)block|deny|denied|black-?list", re.IGNOREC
 
 def find_unmet_keys(
     source: Ingress, options: IngressOptions, actual: AccessPolicy
-) -> Iterator[Stop]:
+) -> Iterator[Cause]:
     """Yield a cause for each key that pic does not apply, and that `actual` does not meet."""
     # Each such key has a problem, and few sources have any.
     if not options.problems:
         return
     requests = unclear_protection.list_unapplied_requests(source, options)
-    unmet = [
-        Stop(Reason.UNKNOWN_ANNOTATION, request.cause)
-        for request in requests
-        if not request.is_met_by(actual)
-    ]
+    unmet = [request.cause for request in requests if not request.is_met_by(actual)]
     yield from unmet or find_unmet_refusals(source, actual)
 
 
-def find_unmet_refusals(source: Ingress, actual: AccessPolicy) -> Iterator[Stop]:
+def find_unmet_refusals(source: Ingress, actual: AccessPolicy) -> Iterator[Cause]:
     """Yield a cause for each block or `deny` under a wrong key that `actual` lacks."""
     for key in sorted(source.annotations):
         if not actual.blocked and _refuses_more(source, key, actual):
-            message = (
-                f"{source.about.title} has the annotation"
-                f" {key[:MOST_SHOWN]}, which pic does not apply. To refuse visitors, replace it"
-                f" with {PREFIX}rules or {PREFIX}block-access"
-            )
-            yield Stop(Reason.UNKNOWN_ANNOTATION, message)
+            fix = f"To refuse visitors, replace it with {PREFIX}rules or {PREFIX}block-access"
+            yield replace(unclear_protection.make_key_cause(source, key), fix=fix)
 
 
 def _refuses_more(source: Ingress, key: str, actual: AccessPolicy) -> bool:

@@ -22,6 +22,7 @@ from pic.model.resource_types import KIND
 from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.model.spec import TunnelRef
+from pic.model.troubles import Cause, Effect
 from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, describe_crd
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.kinds import ORGANIZATION, TUNNEL, build_tunnel_search_path
@@ -277,12 +278,19 @@ def check_gained_protections(request: PlanRequest, planned: Sequence[Resource]) 
             protection = "login"
         else:
             continue
-        message = (
-            f"{operators.describe_unverified(protection)}. Try {resource.host} as a visitor after"
-            f" the deployment, or {operators.advise_integration_api()}"
-        )
+        alternative = operators.advise_integration_api()
+        fix = f"Try the host as a visitor after the deployment, or {alternative}"
+        cause = Cause(Reason.TARGET_CANNOT, operators.describe_unverified(protection), fix)
         about = resource.owners[0].about if resource.owners else Ref(KIND, *resource.key)
-        yield Notice(Reason.TARGET_CANNOT, about, message, resource.host, ends_with_run=True)
+        yield Notice(
+            Reason.TARGET_CANNOT,
+            about,
+            str(cause),
+            resource.host,
+            ends_with_run=True,
+            typed_cause=cause,
+            effect=Effect.UNVERIFIED,
+        )
 
 
 def _catch_tunnel_problem(find: Callable[[], ResolvedTunnel]) -> ResolvedTunnel | Problem:

@@ -14,13 +14,12 @@ from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.notices import Problem, Reason
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.published import BY_ID, Detail, Members, Published, fold_user_name
+from pic.model.troubles import Cause, Effect
 from pic.planning.hosts.rules import MemberHistory, ResolvedMembers
 from pic.planning.sources.access_values import ADMIN
 from pic.targets.pangolin_api.client.responses import format_action_label
 
 _MOST_NAMES = 10
-# An unknown user may have been invited. A role has no such excuse, so its reason fails each run.
-_UNKNOWN_NAME = {Part.ROLES: Reason.MISTYPED_ROLES, Part.USERS: Reason.INVALID_ANNOTATION}
 
 
 def find_access_problem(access: Access, published: Published | None, host: str) -> Problem | None:
@@ -40,9 +39,18 @@ def find_access_problem(access: Access, published: Published | None, host: str) 
             return Problem(Reason.ACCESS_NOT_MANAGED, message, host, unread=why)
     for part in MEMBERS:
         one_list = _with_list(NO_ACCESS, part, getattr(access, part))
-        for text in _describe_unusable_names(one_list, published.members, published.org):
-            return Problem(_UNKNOWN_NAME[part], text, host)
+        if causes := list(_find_unusable_names(one_list, published.members, published.org)):
+            return _make_name_problem(causes, host)
     return None
+
+
+def _make_name_problem(causes: Sequence[Cause], host: str, outcome: str = "") -> Problem:
+    """Return the problem that names the first unusable name of a list, and has the facts of all."""
+    cause = replace(causes[0], facts=tuple(fact for other in causes for fact in other.facts))
+    # An unknown user may have been invited. A role has no such excuse, so it fails each run.
+    effect = Effect.LOCKED_OUT if cause.reason is Reason.MISTYPED_ROLES else None
+    message = ". ".join(filter(None, (str(cause), outcome)))
+    return Problem(Reason(cause.reason), message, host, typed_cause=cause, effect=effect)
 
 
 def resolve_members(
@@ -70,9 +78,11 @@ def resolve_members(
             others = set(names).difference(*(former.select_spellings(names) for former in renamed))
             names = tuple(sorted(others.union(former.new for former in renamed)))
         if published and members:
-            names, warning = _drop_unknown_names(names, part, history, members, published.org)
-            if warning:
-                problems.append(Problem(_UNKNOWN_NAME[part], warning, host))
+            written = _with_list(NO_ACCESS, part, names)
+            names, outcome = _drop_unknown_names(names, part, history, members)
+            if outcome:
+                causes = list(_find_unusable_names(written, members, published.org))
+                problems.append(_make_name_problem(causes, host, outcome))
         access = _with_list(access, part, names)
     # Only now, since a username must not turn into an address that is a former name of another.
     access = normalise_user_names(access, published)
@@ -80,9 +90,9 @@ def resolve_members(
 
 
 def _drop_unknown_names(
-    names: tuple[str, ...], part: Part, history: MemberHistory, members: Members, org: str
+    names: tuple[str, ...], part: Part, history: MemberHistory, members: Members
 ) -> tuple[tuple[str, ...], str]:
-    """Return the list to deploy, and a warning if a name fits no member or several."""
+    """Return the list to deploy, and what pic does if a name fits no member or several."""
     unknown = _select_unknown_names(names, part, members)
     if not unknown:
         return names, ""
@@ -92,8 +102,7 @@ def _drop_unknown_names(
     outcome = f"pic applies the list without {_format_names(unknown)}"
     if staying:
         outcome = f"pic leaves the deployed {_format_names(sorted(staying))} on the list"
-    why = next(_describe_unusable_names(_with_list(NO_ACCESS, part, names), members, org))
-    return tuple(sorted(set(names).difference(unknown) | staying)), f"{why}. {outcome}"
+    return tuple(sorted(set(names).difference(unknown) | staying)), outcome
 
 
 def _select_former_names(
@@ -162,20 +171,18 @@ def _with_list(access: Access, part: str, names: tuple[str, ...]) -> Access:
     return replace(access, **lists)
 
 
-def _describe_unusable_names(access: Access, members: Members, org: str) -> Iterator[str]:
-    """Yield a message for each name in `sso-roles` and `sso-users` that pic cannot use."""
+def _find_unusable_names(access: Access, members: Members, org: str) -> Iterator[Cause]:
+    """Yield a cause for each name in `sso-roles` and `sso-users` that pic cannot use."""
     admins = {role.name for role in members.roles if role.admin}
     roles = [ADMIN, *sorted(role.name for role in members.roles if not role.admin)]
     for name in access.roles or ():
         if name in admins:
-            yield (
-                f"sso-roles names {name}, the role of administrators, which you must write as"
-                f" {ADMIN}"
-            )
+            why, fix = "the role of administrators", f"Write it as {ADMIN}"
         elif find_role_id(members, name) is None:
-            yield _describe_missing_name(
-                "sso-roles", name, f"organisation {org} has no such role", roles
-            )
+            why, fix = f"but organisation {org} has no such role", _advise_creation(roles)
+        else:
+            continue
+        yield Cause(Reason.MISTYPED_ROLES, f"sso-roles names {name}, {why}", fix, facts=(name,))
     for name in access.users or ():
         count = len(members.find_user_ids(name))
         if count == 0:
@@ -183,16 +190,18 @@ def _describe_unusable_names(access: Access, members: Members, org: str) -> Iter
             if access.users == (name,):
                 # An empty list is invalid, and without the annotation the login would end.
                 advice += ', and write sso: "true" in place of an empty sso-users'
-            yield (
-                f"sso-users names {name}, but organisation {org} has no user with that email"
-                f" address or username. If the user has left, {advice}. Otherwise correct the name,"
-                " or invite the user in Pangolin's dashboard and wait until they accept"
+            why = f"organisation {org} has no user with that email address or username"
+            fix = (
+                f"If the user has left, {advice}. Otherwise correct the name, or invite the user"
+                " in Pangolin's dashboard and wait until they accept"
             )
         elif count > 1:
-            yield (
-                f"sso-users names {name}, but that fits {count} users of organisation {org}. Write"
-                f" the one that you mean: {_describe_accounts(name, members)}"
-            )
+            why = f"that fits {count} users of organisation {org}"
+            fix = f"Write the one that you mean: {_describe_accounts(name, members)}"
+        else:
+            continue
+        text = f"sso-users names {name}, but {why}"
+        yield Cause(Reason.INVALID_ANNOTATION, text, fix, facts=(name,))
 
 
 def _describe_accounts(name: str, members: Members) -> str:
@@ -209,9 +218,8 @@ def _describe_accounts(name: str, members: Members) -> str:
     return " or ".join(spellings)
 
 
-def _describe_missing_name(annotation: str, name: str, why: str, known: Sequence[str]) -> str:
-    others = f", or use one of {', '.join(known[:_MOST_NAMES])}" if known else ""
-    return f"{annotation} names {name}, but {why}. Create it{others}"
+def _advise_creation(known: Sequence[str]) -> str:
+    return f"Use one of {', '.join(known[:_MOST_NAMES])}, or create it" if known else "Create it"
 
 
 def normalise_user_names(access: Access, published: Published | None) -> Access:
@@ -271,7 +279,7 @@ def find_provider_problem(access: Access, published: Published | None, host: str
     own = published.own_providers
     holder = "Pangolin" if own is None else f"organisation {published.org}"
     why = f"{holder} has either no identity provider or several with that name"
-    message = _describe_missing_name("sso-provider", name, why, own or ())
+    message = f"sso-provider names {name}, but {why}. {_advise_creation(own or ())}"
     if own is None and name in published.providers:
         message = (
             f"sso-provider names {name}, but Pangolin has several identity providers with that"

@@ -16,7 +16,7 @@ from pic.model.notices import Reason
 from pic.model.register import choose_bucket
 from pic.model.resources import Family
 from pic.planning.ownership.owner_kinds import OwnerKind
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import choose_register_namespace
 

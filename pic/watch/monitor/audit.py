@@ -12,7 +12,7 @@ from pic.model.published import DetailLevel, HostReading, Published, Question
 from pic.model.resource_id import ResourceId
 from pic.planning.detail_levels import ReadMode, ReadOptions, choose_details_to_read
 from pic.run.audit_comparison import AuditComparison
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.targets.base.interface import HostReader
 from pic.watch.monitor.rotation import Rotation
 

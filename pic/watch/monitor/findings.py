@@ -11,7 +11,8 @@ from pic.model.register import parse_time
 from pic.model.resources import LiveResource
 from pic.planning.ownership.inventory import Inventory
 from pic.run import plan_log, plan_steps, published_status
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
+from pic.run.status_checks.troubles import TroubleCollector
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,6 +54,7 @@ class Findings:
         remembered: The parts of access that pic has not asked for, by host.
         audit: None with an operator, whose objects the watcher follows.
         answered: Whether the target has answered. If not, no host is known to be well.
+        accepted: The hosts that have only accepted findings.
         invalid_values: The values of the annotations that the notices of the plan are about.
     """
 
@@ -62,6 +64,7 @@ class Findings:
     remembered: Mapping[str, frozenset[Part]] = frozendict()
     audit: AuditProgress | None = None
     answered: bool = True
+    accepted: frozenset[str] = frozenset()
     invalid_values: plan_log.Values = field(default_factory=dict)
 
     def have_checked(self, host: str, earlier: ProtectionFault) -> bool:
@@ -98,7 +101,13 @@ def collect(context: RunContext) -> Findings:
     audit = (
         _compute_audit_progress(context, lives) if context.snapshot.schema.partial_list else None
     )
-    return Findings(risks, errors, changing, remembered, audit, invalid_values=values)
+    troubles = [trouble for row in rows for trouble in row.troubles]
+    troubles += TroubleCollector(context).list_without_row(rows)
+    failing = {trouble.host for trouble in troubles if not trouble.is_accepted}
+    accepted = frozenset(trouble.host for trouble in troubles) - failing
+    return Findings(
+        risks, errors, changing, remembered, audit, accepted=accepted, invalid_values=values
+    )
 
 
 class _Sources:

@@ -9,7 +9,7 @@ from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.claims import Claim
 from pic.planning.sources.selection import Selected
 from pic.run import plan_steps
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 
 # Tenants choose the names of missing sites, and each name becomes a series of a metric.
 MOST_MISSING = 20

@@ -8,7 +8,7 @@ except for the Unix time of the last success.
 import threading
 import time
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from http import HTTPStatus
@@ -159,10 +159,16 @@ class Health:
             if report.get("exitCode") == 0:
                 values.last_success = self._wall()
 
-    def record_evaluation(self, plan: Plan, notices: Sequence[Notice], refused: int = 0) -> None:
-        """Report a plan, its notices, and how many removals the guard refuses."""
+    def record_evaluation(
+        self,
+        plan: Plan,
+        notices: Sequence[Notice],
+        refused: int = 0,
+        accepted: Collection[str] = (),
+    ) -> None:
+        """Report a plan, its notices, the refused removals, and hosts with accepted findings."""
         unread = {read_failure.target for read_failure in plan.unread if not read_failure.partly}
-        hosts = probes.count_hosts(plan, set(self._targets) - unread)
+        hosts = probes.count_hosts(plan, set(self._targets) - unread, accepted)
         counts = Counter(notice.reason.value for notice in notices)
         held = Counter(change.verdict.value for change in plan.held)
         if not unread:

@@ -1,6 +1,6 @@
 """Decides from the last reports whether a watcher is healthy, and counts hosts by state. No I/O."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
 
@@ -155,16 +155,18 @@ def check_age(name: str, last: float | None, now: float, max_age: float) -> Prob
     )
 
 
-def count_hosts(plan: Plan, targets: Iterable[str]) -> dict[tuple[str, str], int]:
+def count_hosts(
+    plan: Plan, targets: Iterable[str], accepted: Collection[str] = ()
+) -> dict[tuple[str, str], int]:
     """Count hosts by target and state.
 
     The metric calls a kept host `held`. A host whose change waits for an approval is `declared`, if
-    the plan has it at all.
+    the plan has it at all. So is one with an `accepted` finding, which must raise no alert.
     """
     counts: dict[tuple[str, str], int] = {}
     for target in targets:
         if CAPABILITIES[target].hosts:
-            states = [status.exposure for status in plan.statuses.values()]
+            states = [it.exposure for host, it in plan.statuses.items() if host not in accepted]
             declared = plan.hosts
         else:
             states = [status.dns for status in plan.statuses.values()]

@@ -48,9 +48,9 @@ def test_a_secret_without_the_label_looks_like_a_missing_one(api, transport, lab
     put(api, secret(label=label, password="x"))
 
     assert secrets.read(transport, "prod", "door") == missing
-    assert missing == Secret(problem=missing.problem)
+    assert missing == Secret(problem=missing.problem, advice=missing.advice)
     command = "kubectl label secret door --namespace prod pic.ingress.k8s.io/secret=true"
-    assert says(missing.problem, "prod/door", command, "pic help access")
+    assert says([missing.problem, missing.advice], "prod/door", command, "help access-reference")
 
 
 FLAWED = {

@@ -9,8 +9,13 @@ from tests.histories.steps import Apply, Delete, Edit, Forbid, Set, Up
 
 pytestmark = pytest.mark.slow
 
-FACT = re.compile(r"pic blocks|(is|stays) blocked|is closed to|access true \(live")
-PLAN = re.compile(r"pic plans to block|is to be (kept )?(blocked|closed)|the access to blocked")
+FACT = re.compile(
+    r"[Ff]ailed: 1 host is down|is down \(|(is|stays) blocked|is closed to|access true \(live"
+)
+PLAN = re.compile(
+    r"would fail its check|deployment takes it down|is to be (kept )?(blocked|closed)"
+    r"|the access to blocked"
+)
 REPORTS = ("diff", "diff --output markdown", "status", "explain a.example.com", "page")
 CAUSES = {
     "an unknown key": [Apply("red/a", {"allowed-emails": "eve@example.org"})],
@@ -45,13 +50,15 @@ def test_a_block_is_a_plan_until_a_run_has_deployed_it(world):
     # The status may name only the protection that the host lacks.
     assert before.pop("status") in ("", "plan")
     assert before == dict.fromkeys(before, "plan")
-    assert after == dict.fromkeys(after, "fact")
+    # A review always speaks of the state after the next deployment.
+    assert {command for command in after if after[command] != "fact"} <= set(REPORTS[:2])
 
 
 def test_a_block_whose_write_fails_stays_a_plan(world):
     world.do(Forbid("updateResource"))
 
-    assert [read_claim(world, command) for command in ("up --yes", "diff")] == ["plan", "plan"]
+    assert read_claim(world, "up --yes") in ("", "plan")
+    assert read_claim(world, "diff") == "plan"
 
 
 def test_the_new_wording_of_a_deployed_block_is_no_new_event(world):

@@ -137,13 +137,3 @@ def test_the_event_of_several_held_changes_has_only_the_digest_of_the_one_that_i
 
     assert says(of_two_hosts.text, first.digest)
     assert of_one_host.approval == ""
-
-
-def test_an_event_keeps_its_digest_once_its_block_is_deployed() -> None:
-    planned = replace(notice("it will close"), once_blocked="it has closed")
-
-    [before] = event_texts.build_warning_texts([planned], [WEB])
-    [after] = event_texts.build_warning_texts([planned.with_deployed_block()], [WEB])
-
-    assert (before.message, after.message) == (planned.message, planned.once_blocked)
-    assert before.digest == after.digest

@@ -15,8 +15,8 @@ OTHER_USES = {
     "run/fingerprint.py": {"resource.kept"},
     # They need what the sources ask for, to compare it with what is planned or live.
     "run/importing.py": {"context.log.desired"},
-    "run/protection_findings.py": {"context.log.desired"},
-    "run/run_context.py": {"self.log.desired"},
+    "run/status_checks/troubles.py": {"self._context.log.desired"},
+    "run/context.py": {"self.log.desired"},
     "run/status_checks/host.py": {"context.log.desired", "desired.refused_hosts"},
     "run/status_checks/uncontrolled.py": {
         "context.log.desired",

@@ -12,7 +12,7 @@ from pic.core.errors import ClusterError
 from pic.model.ingress import Deletion
 from pic.model.resources import LiveResource
 from pic.run import pending_deletions
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import ResourceSchema, Settings
 from tests.support.deployed import CLUSTER, A, B, make_context, make_live, wanted
 from tests.support.wording import says

@@ -196,7 +196,7 @@ def test_a_host_without_the_password_that_it_asks_for_is_not_ready(publisher, ss
 
     [row] = status(publisher)
     assert row[:3] == (HOST, "error", "published")
-    assert says(row[3], "SecretUnusable")
+    assert says(row[3], "Secret prod/door")
     [resource] = publisher.read_context().plan.resources
     assert resource.policy.blocked == (sso == "false")
 

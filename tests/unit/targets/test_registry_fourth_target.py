@@ -74,6 +74,10 @@ class Relay(Target):
             notices.put(Notice(Reason.TARGET_CANNOT, Ref("Relay", "", "relay"), held.host))
         return replace(plan, next_change="soon")
 
+    def predict_live_resource(self, resource, _number, _settings):
+        sso = resource.spec.http.sso
+        return in_pangolin(live(resource.host, sso=sso, owned=False, tunnel=TUNNEL))
+
     def list_permissions(self, _settings):
         return iter(())
 

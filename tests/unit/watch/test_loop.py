@@ -140,7 +140,9 @@ class LoggingHealth(Health):
         del now
         self.events.append(("ended", report["exitCode"]))
 
-    def record_evaluation(self, plan: Plan, notices: Sequence[Notice], refused: int = 0) -> None:
+    def record_evaluation(
+        self, plan: Plan, notices: Sequence[Notice], refused: int = 0, _accepted=()
+    ) -> None:
         self.events.append(("evaluated", len(plan.resources), len(notices), refused))
 
 

@@ -101,9 +101,9 @@ class Approvals:
         run = compute_changes(request.snapshot, judged, request.stack, request.memory)
         for digest in sorted(self._unused - {run.digest}):
             message = (
-                f"{digest} matches no held change. The digest was already used, or the change is"
-                " now a different one. Remove it, and approve with the digest that pic shows now,"
-                " if the change is still held"
+                f"{digest} matches no held change and no finding. The digest was already used, or"
+                " the change is now a different one. Remove it, and use the digest that pic shows"
+                " now, if there is one"
             )
             notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, SETTING, message))
 

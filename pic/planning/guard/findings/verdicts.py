@@ -18,7 +18,7 @@ from dataclasses import replace
 from itertools import compress
 
 from pic.model.resources import LiveRecord, LiveResource
-from pic.planning.desired import Cause, Desired
+from pic.planning.desired import Desired, RemovalCause
 from pic.planning.guard import hold_marks, kinds
 from pic.planning.guard.findings import removals, server_names, widened_hosts
 from pic.planning.guard.findings.planned_moves import find_host_move, find_record_move
@@ -396,7 +396,7 @@ class Verdicts:
                     passes_in_time=not is_over_alone,
                 )
 
-    def _find_cause(self, subject: Subject) -> Cause | None:
+    def _find_cause(self, subject: Subject) -> RemovalCause | None:
         """Return why nothing asks for a subject any more, such as a deleted source."""
         return self._desired.removal_reasons.get(subject.live.key) if subject.live else None
 

@@ -11,7 +11,6 @@ So they can be reworded freely.
 
 The old and the new value of a held change have a fixed format, so `compared_cells` makes them.
 
-Two flags choose between wordings. `is_deployed` says that the block which pic plans for the host is
-in force already. `is_certain` is false for the review of a pull request that cannot tell whether
-the deployment will hold the change.
+The flag `is_certain` is false for the review of a pull request that cannot tell whether the
+deployment will hold the change.
 """

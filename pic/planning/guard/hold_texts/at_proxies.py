@@ -6,10 +6,9 @@ check that the proxy puts in front of a route, such as a login or an address all
 
 from typing import TYPE_CHECKING
 
-from pic.planning import block_texts
 from pic.planning.guard import kinds
 from pic.planning.guard.hold_texts.access import describe_lost_login_or_block
-from pic.planning.guard.hold_texts.common import HoldText, join_reasons
+from pic.planning.guard.hold_texts.common import BLOCKED, HoldText, join_reasons
 from pic.planning.guard.kinds import ExposedBy
 from pic.planning.ownership import moves
 lazy from pic.planning.hosts.proxies import exposure
@@ -35,18 +34,16 @@ def describe_lost_filter(change: kinds.LostProxyFilter) -> HoldText:
     )
 
 
-def describe_exposed_routes(change: kinds.ExposedRoutes, *, is_deployed: bool) -> HoldText:
+def describe_exposed_routes(change: kinds.ExposedRoutes) -> HoldText:
     """Word a change that exposes unapproved routes, or relies on filters that pic cannot judge."""
     unapproved = change.unapproved
     reason = describe_unapproved(unapproved, "would also expose")
     if change.second_name:
         reason = join_reasons(reason, describe_lost_login_or_block(change.second_name).reason)
-    meanwhile = None
     if change.exposed_by is ExposedBy.NEW_OWNERS:
-        meanwhile = "stays with its present owners"
-    elif change.exposed_by is ExposedBy.NEW_ROUTE:
-        meanwhile = block_texts.describe_kept_block(is_deployed=is_deployed)
-    return HoldText(reason=reason, meanwhile=meanwhile)
+        return HoldText(reason=reason, meanwhile="stays with its present owners")
+    is_blocked = change.exposed_by is ExposedBy.NEW_ROUTE
+    return HoldText(reason=reason, block_state=BLOCKED if is_blocked else "")
 
 
 def describe_unapproved(

@@ -9,23 +9,21 @@ from pic.planning.guard.hold_texts import access, at_proxies, backends, owners, 
 from pic.planning.guard.hold_texts.common import HoldText, describe_cost_of_approval
 
 
-def describe_change(
-    change: kinds.GuardedChange, *, is_deployed: bool, is_certain: bool
-) -> HoldText:
+def describe_change(change: kinds.GuardedChange, *, is_certain: bool) -> HoldText:
     """Word a change, and name the settings from Pangolin's dashboard that approving gives up.
 
-    `is_deployed` says that the host's block is in force already. `is_certain` is false for the
-    review of a pull request that cannot tell whether the change will need an approval.
+    `is_certain` is false for the review of a pull request that cannot tell whether the change will
+    need an approval.
     """
-    text = _describe_kind(change, is_deployed=is_deployed, is_certain=is_certain)
+    text = _describe_kind(change, is_certain=is_certain)
     # A `ClosingDeletion` waits because of this very loss, so its text names the loss already.
     if change.loss is None or isinstance(change, kinds.ClosingDeletion):
         return text
     return replace(text, reason=f"{text.reason}. {describe_cost_of_approval(change.loss)}")
 
 
-def _describe_kind(change: kinds.GuardedChange, *, is_deployed: bool, is_certain: bool) -> HoldText:  # noqa: C901, PLR0911, PLR0912 - one flat case for each kind
-    describe_included = partial(describe_change, is_deployed=is_deployed, is_certain=is_certain)
+def _describe_kind(change: kinds.GuardedChange, *, is_certain: bool) -> HoldText:  # noqa: C901, PLR0911, PLR0912 - one flat case for each kind
+    describe_included = partial(describe_change, is_certain=is_certain)
     match change:
         case kinds.HostMove():
             return owners.describe_host_move(change)
@@ -53,17 +51,17 @@ def _describe_kind(change: kinds.GuardedChange, *, is_deployed: bool, is_certain
             | kinds.RemovalOverLimit()
             | kinds.MarkedRemoval()
         ):
-            return removed.describe_removal(change, is_deployed=is_deployed)
+            return removed.describe_removal(change)
         case kinds.HandMadeDeletion():
-            return removed.describe_deletion(change, is_deployed=is_deployed)
+            return removed.describe_deletion(change)
         case kinds.PrivateReplacement():
             included = list(map(describe_included, change.included))
-            return removed.describe_replacement(change, included, is_deployed=is_deployed)
+            return removed.describe_replacement(change, included)
         case kinds.ProxyDetour():
             return at_proxies.describe_detour(change)
         case kinds.LostProxyFilter():
             return at_proxies.describe_lost_filter(change)
         case kinds.ExposedRoutes():
-            return at_proxies.describe_exposed_routes(change, is_deployed=is_deployed)
+            return at_proxies.describe_exposed_routes(change)
         case _:
             assert_never(change)

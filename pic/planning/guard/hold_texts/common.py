@@ -9,6 +9,9 @@ from pic.core import wording
 from pic.core.text import join_with_and
 from pic.planning.guard import kinds
 
+BLOCKED = "blocked"
+CLOSED = "closed to all visitors"
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HoldText:
@@ -18,10 +21,12 @@ class HoldText:
         reason: Why the change is held, as a sentence without its full stop.
         meanwhile: The state of the host or DNS record until the approval, such as "stays as it is";
             None if `Held.outcome` can derive it from the kind of change and the old value.
+        block_state: As in `Held`.
     """
 
     reason: str
     meanwhile: str | None = None
+    block_state: str = ""
 
 
 def join_reasons(*reasons: str) -> str:

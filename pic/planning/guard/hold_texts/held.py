@@ -3,9 +3,8 @@
 The results are a `Held`, which reports show, and a notice for the owner of the Ingress or route.
 Both give the reason, say what becomes of the host or DNS record meanwhile, and give advice.
 
-The texts are written before the deployment, so they come in variants. `is_deployed` says that the
-block which pic plans for the host is in force already. `is_certain` is false for the review of a
-pull request that cannot tell whether the deployment will hold the change.
+The texts are written before the deployment, so none says that a block is in force. `is_certain` is
+false for the review of a pull request that cannot tell whether the deployment will hold the change.
 """
 
 from collections.abc import Iterator
@@ -16,12 +15,11 @@ from pic.core import wording
 from pic.model.decisions import Absent, Blocked, Closed, Exposed, Unpublished, Untouched, Waiting
 from pic.model.notices import Held, Notice, Reason, Verdict
 from pic.model.resources import LiveResource, Resource
-from pic.planning import block_texts
 from pic.planning.guard import kinds
 from pic.planning.guard.auto_approval.objections import describe_objection
 from pic.planning.guard.hold_texts.by_kind import describe_change
 from pic.planning.guard.hold_texts.circumstances import HoldCircumstances
-from pic.planning.guard.hold_texts.common import HoldText
+from pic.planning.guard.hold_texts.common import BLOCKED, HoldText
 from pic.planning.guard.hold_texts.compared_cells import format_member_lists, format_old_and_new
 from pic.planning.guard.kinds import ExposedBy, GuardedChange
 from pic.planning.guard.subjects import RecordSubject
@@ -53,36 +51,29 @@ def make_held(
     """
     old, new = format_old_and_new(change)
     trigger, common_reason = _divide_reason(change, circumstances)
-
-    def make_variant(*, is_deployed: bool) -> Held:
-        text = describe_hold(change, circumstances, is_deployed=is_deployed, is_certain=True)
-        possible = describe_hold(change, circumstances, is_deployed=is_deployed, is_certain=False)
-        return Held(
-            host=change.subject.id,
-            verdict=change.verdict,
-            namespace=change.subject.entry.namespace,
-            old=old,
-            new=new,
-            reason=text.reason,
-            possible_reason=None if possible == text else possible.reason,
-            digest=digest,
-            together_with=together_with,
-            meanwhile=text.meanwhile or "",
-            is_withheld=bool(_find_reason_to_block(change, circumstances)),
-            opens=_opens_host(change),
-            member_lists=format_member_lists(change),
-            ends_as_public=_ends_as_public(change),
-            only_drops_paths=_only_drops_paths(change),
-            may_be_rename=circumstances.may_be_rename,
-            trigger=trigger,
-            common_reason=common_reason,
-        )
-
-    held = make_variant(is_deployed=False)
-    once_blocked = make_variant(is_deployed=True)
-    if (once_blocked.reason, once_blocked.meanwhile) == (held.reason, held.meanwhile):
-        return held
-    return replace(held, once_blocked=once_blocked)
+    text = describe_hold(change, circumstances, is_certain=True)
+    possible = describe_hold(change, circumstances, is_certain=False)
+    return Held(
+        host=change.subject.id,
+        verdict=change.verdict,
+        namespace=change.subject.entry.namespace,
+        old=old,
+        new=new,
+        reason=text.reason,
+        possible_reason=None if possible == text else possible.reason,
+        digest=digest,
+        together_with=together_with,
+        meanwhile=text.meanwhile or "",
+        block_state=text.block_state,
+        is_withheld=bool(_find_reason_to_block(change, circumstances)),
+        opens=_opens_host(change),
+        member_lists=format_member_lists(change),
+        ends_as_public=_ends_as_public(change),
+        only_drops_paths=_only_drops_paths(change),
+        may_be_rename=circumstances.may_be_rename,
+        trigger=trigger,
+        common_reason=common_reason,
+    )
 
 
 def _divide_reason(change: GuardedChange, circumstances: HoldCircumstances) -> tuple[str, str]:
@@ -95,7 +86,7 @@ def _divide_reason(change: GuardedChange, circumstances: HoldCircumstances) -> t
     if not isinstance(change, limited) or change.cause is None:
         return "", ""
     bare = replace(change, cause=None)
-    text = describe_hold(bare, circumstances, is_deployed=False, is_certain=True)
+    text = describe_hold(bare, circumstances, is_certain=True)
     return change.cause.text, text.reason
 
 
@@ -124,21 +115,21 @@ def _only_drops_paths(change: GuardedChange) -> bool:
 
 
 def describe_hold(
-    change: GuardedChange, circumstances: HoldCircumstances, *, is_deployed: bool, is_certain: bool
+    change: GuardedChange, circumstances: HoldCircumstances, *, is_certain: bool
 ) -> HoldText:
     """Word a held change, with the state of its host or DNS record meanwhile, and with advice."""
-    text = describe_change(change, is_deployed=is_deployed, is_certain=is_certain)
+    text = describe_change(change, is_certain=is_certain)
     sentences = [text.reason]
     if circumstances.needs_joint_approval:
         sentences.append(
             "Its digest counts only together with those of the host's other held changes"
         )
     if reason := _find_reason_to_block(change, circumstances):
-        state = "is not published"
+        outcome = "the host is not published"
         if isinstance(circumstances.fate, Blocked):
-            state = block_texts.describe_block(is_deployed=is_deployed)
+            outcome = "pic has decided to block the host" if is_certain else "the host gets a block"
         condition = "until you approve" if is_certain else "if pic holds the change"
-        sentences.append(f"{reason}, so the host {state} {condition}")
+        sentences.append(f"{reason}, so {outcome} {condition}")
     if circumstances.ends_in_list_block:
         sentences.append(
             "With the new access, strangers would pass an address allow list of the proxy, so pic"
@@ -151,8 +142,7 @@ def describe_hold(
             " rule before them"
         )
     sentences += _list_advice(change, circumstances)
-    meanwhile = _describe_meanwhile(change, circumstances, text, is_deployed=is_deployed)
-    return replace(text, reason=". ".join(sentences), meanwhile=meanwhile)
+    return _with_meanwhile(replace(text, reason=". ".join(sentences)), change, circumstances)
 
 
 def _find_reason_to_block(change: GuardedChange, circumstances: HoldCircumstances) -> str:
@@ -194,54 +184,49 @@ def _list_advice(change: GuardedChange, circumstances: HoldCircumstances) -> Ite
         yield 'To remove the rules without an approval, write rules: "[]"'
 
 
-def _describe_meanwhile(
-    change: GuardedChange, circumstances: HoldCircumstances, text: HoldText, *, is_deployed: bool
-) -> str | None:
-    """Return the state of a host or DNS record until the approval.
+def _with_meanwhile(
+    text: HoldText, change: GuardedChange, circumstances: HoldCircumstances
+) -> HoldText:
+    """Return a text with the state of its host or DNS record until the approval.
 
     `text` has the usual state for this kind of change, which the circumstances may override.
     """
     if isinstance(change, kinds.ClosingDeletion):
-        return text.meanwhile
+        return text
     if circumstances.admits_nobody:
-        return "gets rules that admit nobody"
+        return replace(text, meanwhile="gets rules that admit nobody")
     if isinstance(circumstances.fate, Blocked) and not circumstances.fate.reason:
-        return block_texts.describe_kept_block(is_deployed=is_deployed)
+        return replace(text, meanwhile=None, block_state=BLOCKED)
     if circumstances.is_declared or not kinds.is_given_up(change):
-        return text.meanwhile
+        return text
     live = change.subject.live
     state = "is removed" if live else "is not published"
     if isinstance(live, LiveResource):
         # The text for a removed host depends on the system that pic deploys it to.
         state = live.kind.removed
     old_owner, _ = format_old_and_new(change)
-    return f"{state}, and stays reserved for {old_owner}"
+    return replace(text, meanwhile=f"{state}, and stays reserved for {old_owner}")
 
 
 def make_hold_notice(change: GuardedChange, held: Held) -> Notice:
     """Return the notice that tells the owner of an Ingress or route about a held change."""
-    message = _word_notice(change, held, is_deployed=False)
-    once_blocked = _word_notice(change, held.once_blocked or held, is_deployed=True)
-    return Notice(
-        reason=Reason.LEFT_OUTSIDE if change.verdict is Verdict.OUTSIDE else Reason.HELD,
-        about=change.subject.about,
-        message=message,
-        host=held.host,
-        once_blocked=None if once_blocked == message else once_blocked,
-    )
+    reason = Reason.LEFT_OUTSIDE if change.verdict is Verdict.OUTSIDE else Reason.HELD
+    return Notice(reason, change.subject.about, _word_notice(change, held), held.host)
 
 
-def _word_notice(change: GuardedChange, held: Held, *, is_deployed: bool) -> str:
+def _word_notice(change: GuardedChange, held: Held) -> str:
     if held.is_withheld:
         return f"the change to {held.host} is held: {held.reason}"
     match change:
-        case kinds.HandMadeDeletion() | kinds.PrivateReplacement():
+        case kinds.HandMadeDeletion() | kinds.PrivateReplacement() if held.meanwhile:
             return f"{held.host} {held.meanwhile}: {held.reason}"
+        case kinds.HandMadeDeletion() | kinds.PrivateReplacement():
+            return f"pic has decided to keep {held.host} {held.block_state}: {held.reason}"
         case kinds.ExposedRoutes(exposed_by=ExposedBy.NEW_ROUTE):
-            state = block_texts.describe_kept_block(is_deployed=is_deployed)
+            state = f"pic has decided to keep {held.host} {BLOCKED}"
         case _:
-            state = f"{_choose_notice_verb(change)} {held.old}"
-    return f"{held.host} {state}: {held.reason}. The change is held until you approve it"
+            state = f"{held.host} {_choose_notice_verb(change)} {held.old}"
+    return f"{state}: {held.reason}. The change is held until you approve it"
 
 
 def _choose_notice_verb(change: GuardedChange) -> str:

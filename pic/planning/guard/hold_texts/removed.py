@@ -2,17 +2,16 @@
 
 Most such hosts stay online meanwhile. A host whose removal waits only because it would lose
 settings made in Pangolin's dashboard is *closed*: pic blocks it instead of deleting it.
-`is_deployed` says that this block is in force already.
 """
 
 from collections.abc import Sequence
 from typing import assert_never
 
 from pic.core import wording
-from pic.planning import block_texts
-from pic.planning.desired import Cause
+from pic.planning.desired import RemovalCause
 from pic.planning.guard import kinds
 from pic.planning.guard.hold_texts.common import (
+    CLOSED,
     HoldText,
     describe_loss,
     join_reasons,
@@ -20,15 +19,13 @@ from pic.planning.guard.hold_texts.common import (
 from pic.planning.guard.subjects import RecordSubject, Subject
 
 
-def describe_removal(removal: kinds.PlainRemoval, *, is_deployed: bool) -> HoldText:
+def describe_removal(removal: kinds.PlainRemoval) -> HoldText:
     """Word a removal that leaves its host or DNS record as it is until the approval."""
-    meanwhile = None
-    if removal.subject.is_closed:
-        meanwhile = block_texts.describe_closure(is_deployed=is_deployed)
-    elif isinstance(removal, kinds.AwaitedRemoval):
-        meanwhile = "stays as it is"
     reason = _explain_removal(removal)
-    return HoldText(reason=reason, meanwhile=meanwhile)
+    if removal.subject.is_closed:
+        return HoldText(reason=reason, block_state=CLOSED)
+    is_awaited = isinstance(removal, kinds.AwaitedRemoval)
+    return HoldText(reason=reason, meanwhile="stays as it is" if is_awaited else None)
 
 
 def _explain_removal(removal: kinds.PlainRemoval) -> str:
@@ -82,7 +79,7 @@ def _describe_excess(removal: kinds.RemovalOverLimit) -> str:
     )
 
 
-def _with_cause(reason: str, cause: Cause | None) -> str:
+def _with_cause(reason: str, cause: RemovalCause | None) -> str:
     """Return a reason that begins with the cause of the removal, such as a deleted Ingress."""
     if cause is None:
         return reason
@@ -90,7 +87,7 @@ def _with_cause(reason: str, cause: Cause | None) -> str:
     return f"{cause.text}{but} {reason}"
 
 
-def describe_deletion(deletion: kinds.HandMadeDeletion, *, is_deployed: bool) -> HoldText:
+def describe_deletion(deletion: kinds.HandMadeDeletion) -> HoldText:
     """Word the deletion of a host with settings from the dashboard that pic cannot make again."""
     cause = deletion.cause.text if deletion.cause else "only another namespace asks for the host"
     advice = "To keep the host, restore or correct its source. To delete it, approve the removal"
@@ -99,11 +96,11 @@ def describe_deletion(deletion: kinds.HandMadeDeletion, *, is_deployed: bool) ->
             "To keep the host, approve its move or both. To delete it, approve only the removal"
         )
     reason = f"{cause}. Deleting the host {describe_loss(deletion.loss)}. {advice}"
-    return _describe_closing(deletion, reason, is_deployed=is_deployed)
+    return _describe_closing(deletion, reason)
 
 
 def describe_replacement(
-    deletion: kinds.PrivateReplacement, included: Sequence[HoldText], *, is_deployed: bool
+    deletion: kinds.PrivateReplacement, included: Sequence[HoldText]
 ) -> HoldText:
     """Word the replacement of a public host by a private one, which only VPN clients reach.
 
@@ -115,13 +112,11 @@ def describe_replacement(
         *(text.reason for text in included),
     )
     reason += ". To keep the public host, undo the change. To replace it, approve the removal"
-    return _describe_closing(deletion, reason, is_deployed=is_deployed)
+    return _describe_closing(deletion, reason)
 
 
-def _describe_closing(
-    deletion: kinds.ClosingDeletion, reason: str, *, is_deployed: bool
-) -> HoldText:
-    meanwhile = block_texts.describe_closure(is_deployed=is_deployed)
+def _describe_closing(deletion: kinds.ClosingDeletion, reason: str) -> HoldText:
     if deletion.is_run_refused:
         meanwhile = "stays as it is. Lifting the refusal closes it, and does not delete it"
-    return HoldText(reason=reason, meanwhile=meanwhile)
+        return HoldText(reason=reason, meanwhile=meanwhile)
+    return HoldText(reason=reason, block_state=CLOSED)

@@ -17,6 +17,7 @@ from pic.model.marks import FlagMark
 from pic.model.notices import Reason, Verdict
 from pic.model.register import ProxyEntry
 from pic.model.resources import Resource
+from pic.model.troubles import Cause
 from pic.planning import block_texts
 from pic.planning.guard.approval.hashed_values import list_proxy_tokens
 from pic.planning.guard.kinds import collect_subject_ids
@@ -56,7 +57,7 @@ class ProxyRules:
             fate.resource, spec=spec.with_policy(replace(spec.policy, blocked=False))
         )
         if isinstance(fate, Blocked) or self._needs_list_block(case.subject, unblocked):
-            case.run.notices.put(warning)
+            case.report_outage(warning)
             return fate
         return replace(fate, resource=unblocked)
 
@@ -128,7 +129,7 @@ class ProxyRules:
             return fate
         about = exposures.choose_notice_object(resource)
         if bypassed := virtual_host.find_bypassed_lists(policy):
-            case.run.notices.put(exposure.make_list_block_notice(virtual_host, bypassed, about))
+            case.report_outage(exposure.make_list_block_notice(virtual_host, bypassed, about))
             fate = _block_for_list(fate, policy)
         elif policy.blocked and _has_only_list_block(case, fate):
             fate = _block_for_list(fate, policy)
@@ -137,10 +138,10 @@ class ProxyRules:
             fate = make_block(case, fate.resource, policy, reason)
             if case.name not in self._reported:
                 why = exposure.describe_unknown_filters(virtual_host, unapproved.on_new_routes)
-                problem = block_texts.make_block_problem(
-                    Reason.UNKNOWN_FILTER, case.name, why, block_texts.describe_filter_block
-                )
-                case.run.notices.put(problem.to_notice(about))
+                facts = tuple(found.token for found in unapproved.on_new_routes)
+                cause = Cause(Reason.UNKNOWN_FILTER, why, facts=facts)
+                problem = block_texts.make_block_problem(Reason.UNKNOWN_FILTER, case.name, cause)
+                case.report_outage(problem.to_notice(about))
         is_losing_login = case.name in self._losing_login or (
             exposures.is_kept_at_old_proxy(case.name, virtual_host)
             and exposures.loss_blocks_host(logins, unapproved)

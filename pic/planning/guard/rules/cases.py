@@ -1,9 +1,11 @@
 """Defines `HostCase`, which has all that a rule may know of one host."""
 
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
+from pic.model.notices import Notice
 from pic.model.resources import Resource
+from pic.model.troubles import Cause
 from pic.planning.desired import Desired
 from pic.planning.guard.kinds import GuardedChange, group_by_subject
 from pic.planning.guard.rules.protectors import Protectors
@@ -38,6 +40,7 @@ class HostCase:
         subject: Its entry and its live form; None for a host that has never existed.
         held: Its changes that wait for an approval.
         approved: Its changes whose digest this run uses.
+        causes: Why the rules have taken it down so far.
     """
 
     run: GuardRun
@@ -46,6 +49,12 @@ class HostCase:
     subject: HostSubject | None
     held: Sequence[GuardedChange]
     approved: Sequence[GuardedChange]
+    causes: list[Cause] = field(default_factory=list)
+
+    def report_outage(self, warning: Notice) -> None:
+        """Note why the host is down, and warn its source."""
+        self.causes.append(warning.stop.cause)
+        self.run.notices.put(warning)
 
     @property
     def live_subject(self) -> HostSubject | None:

@@ -58,15 +58,16 @@ def report_lost_host(case: HostCase, fate: Fate) -> Fate:
     if not (claimants and isinstance(fate, Absent) and run.hosts.is_lost(name)) or case.held:
         return fate
     entry = memory.register.hosts[name]
-    cause = desired.obstacles.get(name, NO_STOP)
+    stop = desired.obstacles.get(name, NO_STOP)
     sources = run.request.snapshot.index_sources()
     asking = (sources[key] for key in claimants.keys if key in sources)
     source = next((source for source in asking if not source.going), None)
-    is_taken = claimants.home != entry.namespace or cause.reason is Reason.HOST_CONFLICT
+    is_taken = claimants.home != entry.namespace or stop.reason is Reason.HOST_CONFLICT
     if source is None or is_taken or (entry.tenants and source.namespace not in entry.tenants):
         return fate
-    message = f"{name} has lost its resource, and cannot return: {cause.message}"
-    run.notices.put(Notice(Reason.HOST_LOST, source.about, message, name))
+    message = f"{name} has lost its resource, and cannot return: {stop.message}"
+    (cause, *_) = desired.mistakes.get(name) or [stop.cause]
+    case.report_outage(Notice(Reason.HOST_LOST, source.about, message, name, typed_cause=cause))
     return Untouched()
 
 

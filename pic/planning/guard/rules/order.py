@@ -41,7 +41,6 @@ def decide_fate(
     fate = temporary_blocks.block_if_unprotected(case, fate)
     fate = temporary_blocks.block_if_too_wide(case, fate, too_wide_because)
     fate = temporary_blocks.block_for_invalid_value(case, fate)
-    temporary_blocks.warn_of_absent_login(case, fate)
     if proxies:
         fate = proxies.record_approvals_and_block(case, fate)
 

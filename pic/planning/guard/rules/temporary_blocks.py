@@ -20,42 +20,47 @@ from pic.model.decisions import (
     Fate,
     Unpublished,
     Waiting,
-    get_declared_resource,
 )
 from pic.model.ingress import Ingress
-from pic.model.notices import NO_STOP, Notice, Problem, Reason, Ref
+from pic.model.notices import NO_STOP, Reason, Ref
 from pic.model.resources import Resource
+from pic.model.troubles import Cause
 from pic.planning import block_texts
 from pic.planning.desired import ProtectionRequest
 from pic.planning.guard import kinds
 from pic.planning.guard.rules.cases import GuardRun, HostCase
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access, invalid_blocks
-from pic.planning.hosts.protection_requests import find_request
+from pic.planning.hosts.protection_requests import NO_LOGIN, UNDEPLOYABLE, find_request
 from pic.planning.sources import credentials, selection
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 
 type _ParsedSources = Sequence[tuple[Ingress, IngressOptions]]
+_UNSUPPORTED = Reason.PROTECTION_UNSUPPORTED
+_NO_PATH = Cause(
+    Reason.NO_PATH_SERVES,
+    "its sources have closed or dropped each path that it served",
+    "Let one of its paths serve again, or delete its sources if the host should go",
+    facts=(Reason.NO_PATH_SERVES,),
+)
 
 
-def block_and_warn(case: HostCase, fate: Fate, source: Ref, cause: str) -> Fate:
-    """Block a host that is not safe, and tell `source` the outcome. `cause` follows "because"."""
+def block_and_warn(case: HostCase, fate: Fate, source: Ref, cause: Cause) -> Fate:
+    """Block a host that is not safe, note the cause, and tell `source` the outcome."""
     reason, host = Reason.PROTECTION_MISSING, case.name
     match fate := block_for_now(case, fate):
         case Blocked():
-            problem = block_texts.make_block_problem(
-                reason, host, cause, block_texts.describe_temporary_block
+            case.report_outage(
+                block_texts.make_block_problem(reason, host, cause).to_notice(source)
             )
         case Unpublished():
-            problem = Problem(reason, f"{host} is not exposed, because {cause}", host)
-        case _:
-            obstacle = case.run.desired.obstacles.get(host, NO_STOP)
-            if obstacle.reason is Reason.PROTECTION_UNSUPPORTED:
-                return fate  # Planning has said that the host would be open.
-            message = f"the CRD has no blockAccess, so {host} is PUBLIC although {cause}"
-            problem = Problem(reason, message, host)
-    case.run.notices.put(problem.to_notice(source))
+            case.report_outage(block_texts.make_refusal(reason, host, cause).to_notice(source))
+        # With that obstacle, planning has said that the host would be open.
+        case _ if case.run.desired.obstacles.get(host, NO_STOP).reason is not _UNSUPPORTED:
+            outcome = "is PUBLIC, since the CRD has no blockAccess. It needs a block"
+            problem = block_texts.make_refusal(reason, host, cause, outcome)
+            case.run.notices.put(problem.to_notice(source))
     return fate
 
 
@@ -107,12 +112,10 @@ def block_unfinished_move(case: HostCase, fate: Fate) -> Fate:
     for credential in sorted(to_remove):
         # Should someone lift the block, visitors still meet a login.
         policy = replace(policy.with_part(Part(credential), None), sso=True)
-    cause = (
-        f"its move to namespace {host.owners[0]} was interrupted."
-        " pic finishes the move once the host has no other problem"
-    )
-    problem = block_texts.make_block_problem(Reason.HOST_FAILED, host.id, cause)
-    case.run.notices.put(problem.to_notice(host.about))
+    reason, owner = Reason.HOST_FAILED, host.owners[0]
+    fix = "pic finishes the move once the host has no other problem"
+    cause = Cause(reason, f"its move to namespace {owner} was interrupted", fix, facts=(reason,))
+    case.report_outage(block_texts.make_block_problem(reason, host.id, cause).to_notice(host.about))
     blocked = replace(resource, spec=resource.spec.with_policy(policy))
     return Blocked(blocked, host.approved, "Its move to another namespace was interrupted")
 
@@ -152,7 +155,7 @@ def block_if_unprotected(case: HostCase, fate: Fate) -> Fate:
     return _block_without_protection(case, host, fate, planned, other_sources)
 
 
-def block_if_too_wide(case: HostCase, fate: Fate, cause: str) -> Fate:
+def block_if_too_wide(case: HostCase, fate: Fate, cause: Cause | None) -> Fate:
     """Block a host that admits visitors whom its sources refuse, if there is such a `cause`.
 
     Say that an Ingress replaces alice@example.com with bob@example.com. Alice must lose her access
@@ -162,7 +165,6 @@ def block_if_too_wide(case: HostCase, fate: Fate, cause: str) -> Fate:
     host = case.subject
     if not (cause and host) or (isinstance(fate, Waiting) and fate.resource.spec.policy.blocked):
         return fate  # A lasting block keeps them out already.
-    cause += ". Correct or approve what the other warnings name"
     return block_and_warn(case, fate, host.about, cause)
 
 
@@ -172,48 +174,25 @@ def block_for_invalid_value(case: HostCase, fate: Fate) -> Fate:
     if not isinstance(fate, Declared) or fate.resource.port:
         return fate
     resource = fate.resource
-    source = case.requested.invalid_block if case.requested else None
+    mistake = case.requested.invalid_block if case.requested else None
     if host and resource.kept:
         protecting = run.protectors.find_protecting_sources(host)
-        source = invalid_blocks.find_source(_parse_sources(run, protecting))
-    if source is None or not run.request.snapshot.schema.protection:
+        mistake = invalid_blocks.find_mistake(_parse_sources(run, protecting))
+    if mistake is None or not run.request.snapshot.schema.protection:
         return fate
-    run.notices.put(invalid_blocks.make_notice(case.name, source))
+    case.report_outage(invalid_blocks.make_notice(case.name, *mistake))
     if resource.spec.policy.blocked:
         return fate
     access = effective_access.compute_policy_after(resource, host.current if host else None)
     return make_block(case, resource, access, reason="")
 
 
-def warn_of_absent_login(case: HostCase, fate: Fate) -> None:
-    """Warn if an unblocked host has `require-login`, but has only rules and no login.
-
-    The rules have spared the host a block, so everyone whom they admit gets in without a login.
-    """
-    resource = get_declared_resource(fate)
-    if not (resource and resource.requires_login and resource.owners):
-        return
-    policy = _predict_unblocked_access(resource, case.subject) if case.subject else resource.policy
-    if resource.spec.policy.blocked or policy.has_login or policy.certificate or not policy.rules:
-        return
-    message = (
-        f"{resource.host} has no login in spite of {PREFIX}{REQUIRE_LOGIN}, so everyone gets in"
-        f" whom its rules admit. Add {PREFIX}sso or {PREFIX}password-secret-ref"
-    )
-    source = case.run.desired.behind_proxy.get(resource.host, [resource.owners[0].about])[0]
-    case.run.notices.put(Notice(Reason.PROTECTION_UNSUPPORTED, source, message, resource.host))
-
-
 def _block_without_paths(case: HostCase, host: HostSubject, fate: Fate) -> Fate:
     """Block a host whose sources allow none of its live paths, and warn of that."""
     fate = block_for_now(case, fate)
     if isinstance(fate, Blocked | Unpublished):
-        cause = (
-            "its sources have closed or dropped each path that it served. Correct or approve"
-            " what the other warnings name"
-        )
-        problem = block_texts.make_block_problem(Reason.NO_PATH_SERVES, host.id, cause)
-        case.run.notices.put(problem.to_notice(host.about))
+        problem = block_texts.make_block_problem(Reason.NO_PATH_SERVES, host.id, _NO_PATH)
+        case.report_outage(problem.to_notice(host.about))
     return fate
 
 
@@ -265,13 +244,17 @@ def _block_for_request(
     """Block a host that lacks a protection. If that is only held, the hold's message says so."""
     if planned and case.held and request.is_met_by(_predict_unblocked_access(planned, host)):
         return block_for_now(case, fate, "Without this change everyone would get in")
-    return block_and_warn(case, fate, request.source, request.cause)
+    mistakes = case.run.desired.mistakes.get(host.id)
+    cause = mistakes[0] if mistakes and request.cause == UNDEPLOYABLE else request.cause
+    return block_and_warn(case, fate, request.source, cause)
 
 
 def _block_for_dropped_requirement(case: HostCase, host: HostSubject, fate: Fate) -> Fate:
     """Block a host that has lost both its login and the annotation `require-login`."""
     if not _is_login_loss_held(case):
-        cause = f"it was deployed with {PREFIX}{REQUIRE_LOGIN}, and has no login"
+        cause = replace(
+            NO_LOGIN, text=f"it was deployed with {PREFIX}{REQUIRE_LOGIN}, and has no login"
+        )
         return block_and_warn(case, fate, host.about, cause)
     if host.live and host.live.policy.unseen_login:
         reason = "pic cannot see the login from the dashboard, and assumes that there is none"

@@ -12,23 +12,24 @@ from pic.model.access_control.rule_lists import Rules
 from pic.model.decisions import Blocked, Fate, Waiting
 from pic.model.notices import NO_STOP, Reason
 from pic.model.resources import LiveResource, Resource
+from pic.model.troubles import Cause
 from pic.planning.desired import Narrowed
 from pic.planning.guard.rules import dashboard_rules
 from pic.planning.guard.rules.cases import GuardRun, HostCase
 from pic.planning.guard.subjects import HostSubject
 
 
-def narrow_access(case: HostCase, fate: Fate) -> tuple[Fate, Rules | None, str]:
+def narrow_access(case: HostCase, fate: Fate) -> tuple[Fate, Rules | None, Cause | None]:
     """Return a waiting host without the visitors whom its sources refuse.
 
     The second result is that of `keep_whole_list`. The third says why the host needs a block, since
-    pic cannot write an access that keeps those visitors out; it is empty if pic can.
+    pic cannot write an access that keeps those visitors out; it is None if pic can.
     """
     host = case.live_subject
     if not isinstance(fate, Waiting | Blocked) or host is None or host.live is None:
-        return fate, None, ""
+        return fate, None, None
     fate, own_rules = dashboard_rules.keep_whole_list(case, fate)
-    block_cause = ""
+    block_cause = None
     if isinstance(fate, Waiting):
         resource, block_cause = _narrow_resource(case.run, host, host.live, fate.resource)
         fate = Waiting(resource)
@@ -47,7 +48,7 @@ def _narrow_resource(
         or host.is_moved_by(resource)
         or not (resource.adopts and run.desired.narrowers)
     ):
-        return Narrowed(resource, "")
+        return Narrowed(resource, None)
     sources = run.protectors.find_deciding_sources(host)
     protecting = run.protectors.find_protecting_sources(host) if resource.kept else []
     # A swap of the login method waits for a person, and the old login protects meanwhile.

@@ -84,6 +84,7 @@ def merge_route_options(
         role_lists=tuple(access_merge.list_requested_values(sides, "roles")),
         unclear=own.unclear - {REQUIRE_LOGIN} if has_valid_requirement else own.unclear,
         unusable=own.unusable or inherited.unusable,
+        mistakes=(*own.mistakes, *inherited.mistakes),
         stops_host=own.stops_host or inherited.stops_host,
         invalid_sso=own.invalid_sso or inherited.invalid_sso,
         has_imposed_sso=any(side.sso for side in (own, inherited))

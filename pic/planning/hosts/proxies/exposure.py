@@ -11,6 +11,7 @@ from pic.core import wording
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.model.proxies import CERTIFICATE, ELSEWHERE, FilterKind
+from pic.model.troubles import Cause
 from pic.planning import block_texts
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.claims import MergedHost
@@ -21,10 +22,10 @@ from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import ForeignProtection
 
 _DENY_ALL = "deny cidr 0.0.0.0/0 and deny cidr ::/0"
+_USE_LOGIN = "Remove that requirement, and use a login in Pangolin"
 _NO_CERTIFICATES = (
     "Pangolin ends TLS, so a visitor's certificate never gets there. The proxy refuses everyone"
-    " over HTTPS, and may check nobody over HTTP. Remove that requirement, and use a login in"
-    " Pangolin"
+    " over HTTPS, and may check nobody over HTTP"
 )
 
 
@@ -62,11 +63,13 @@ class ProxyExposure:
                 warning = make_list_block_notice(virtual_host, bypassed_lists, sources[0])
                 # A hold may make the block needless, so the guard reports it.
                 return replace(merged, resource=resource.with_block(), list_block=warning)
-            cause = _describe_bypassed_list(virtual_host, bypassed_lists)
-            message = f"{virtual_host.host} {claimed.outcome_without_resource}, because {cause}"
-            return self._refuse_host(
-                merged, Notice(Reason.ALLOW_LIST_BYPASSED, sources[0], message, virtual_host.host)
+            refusal = block_texts.make_refusal(
+                Reason.ALLOW_LIST_BYPASSED,
+                virtual_host.host,
+                _make_bypass_cause(virtual_host, bypassed_lists),
+                claimed.outcome_without_resource,
             )
+            return self._refuse_host(merged, refusal.to_notice(sources[0]))
         # The guard holds a new host with an unknown filter. It does not judge a plan from files
         # alone, so such a plan refuses the host here.
         is_from_files_alone = not self._snapshot.knows_deployed_hosts
@@ -89,33 +92,38 @@ class ProxyExposure:
     def _refuse_host(self, merged: MergedHost, notice: Notice) -> MergedHost:
         """Log a notice, and return the host without a resource for that reason."""
         self._log.put(notice)
-        return merged.with_obstacle(Problem(notice.reason, notice.message), None)
+        return merged.with_obstacle(
+            Problem(notice.reason, notice.message, typed_cause=notice.typed_cause), None
+        )
 
 
 def make_list_block_notice(
     virtual_host: VirtualHost, lists: Sequence[RouteFilter], about: Ref
 ) -> Notice:
     """Return the warning that a host is blocked, because strangers would pass an address list."""
-    cause = _describe_bypassed_list(virtual_host, lists)
+    cause = _make_bypass_cause(virtual_host, lists)
     problem = block_texts.make_block_problem(Reason.ALLOW_LIST_BYPASSED, virtual_host.host, cause)
     return problem.to_notice(about)
 
 
-def _describe_bypassed_list(virtual_host: VirtualHost, lists: Sequence[RouteFilter]) -> str:
-    """Return a clause that names the first of `lists`, and why strangers would pass it."""
+def _make_bypass_cause(virtual_host: VirtualHost, lists: Sequence[RouteFilter]) -> Cause:
+    """Return the cause that names the first of `lists`, and why strangers would pass it."""
     why = (
         f"The {virtual_host.proxy.noun} sees only the address of newt, so the list cannot"
-        " tell a stranger from a local visitor. Add a login that no allow rule skips, or move the"
-        f" list into rules that end with {_DENY_ALL}"
+        " tell a stranger from a local visitor"
+    )
+    fix = (
+        "Add a login that no allow rule skips, or move the list into rules that end with"
+        f" {_DENY_ALL}"
     )
     if lists[0].filter.detail == CERTIFICATE:
-        why = _NO_CERTIFICATES
-    cause = f"{lists[0]}. {why}"
+        why, fix = _NO_CERTIFICATES, _USE_LOGIN
     route = lists[0].route
     # The route names no class or Gateway of this proxy, so explain why it counts.
     if route.source and not assignment.is_own_route(route, virtual_host.proxy):
-        cause += ". That route counts because no status shows that another proxy serves it"
-    return cause
+        why += ". That route counts because no status shows that another proxy serves it"
+    facts = tuple(found.token for found in lists)
+    return Cause(Reason.ALLOW_LIST_BYPASSED, f"{lists[0]}. {why}", fix, facts=facts)
 
 
 def describe_unknown_filters(virtual_host: VirtualHost, unknown: Sequence[RouteFilter]) -> str:
@@ -196,7 +204,7 @@ def check_filters(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -
         refuses_pods = set(address_list.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}
         message = f"{address_list}, which must admit the address of newt's pod"
         if address_list.filter.detail == CERTIFICATE:
-            message = f"{address_list}. {_NO_CERTIFICATES}"
+            message = f"{address_list}. {_NO_CERTIFICATES}. {_USE_LOGIN}"
             refuses_pods = True
         elif refuses_pods:
             message = (

@@ -11,6 +11,7 @@ from pic.model.ingress import Ingress
 from pic.model.names import SERVICE
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.ports import Port
+from pic.model.troubles import Cause
 from pic.planning.sources.annotations import (
     MOST_KEYS,
     PREFIX,
@@ -24,6 +25,7 @@ from pic.planning.sources.foreign.foreign_annotations import (
     find_row,
 )
 from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic
+from pic.planning.sources.key_causes import list_facts
 
 # Without the annotations of these topics, a backend may get requests that it cannot answer.
 SCHEME_TOPICS = frozenset({Topic.SCHEME, Topic.PASSTHROUGH})
@@ -175,8 +177,37 @@ def may_keep_strangers_out(protection: Misplaced) -> bool:
     return match is None or match[1].topic not in _OF_PUBLIC_HOSTS
 
 
-def make_unprotected_warning(
+def make_lost_cause(host: str, source: Ingress, options: IngressOptions) -> Cause:
+    """Return the cause for a source's protections of other controllers, on a host or a port."""
+    lost = options.foreign_protection
+    keys = list(map(str, lost))
+    # Another controller shares pic's prefix. `sso: "false"` does not override its keys, so the
+    # advice is to remove them.
+    ours = format_first_names([key for key in keys if key.startswith(PREFIX)])
+    fix = (
+        f"Set {_SSO} to true to require a login, or {f'remove {ours}' if ours else 'to false'} if"
+        " it should be public"
+    )
+    matches = filter(None, (find_row(protection.key) for protection in lost))
+    # `closest` names a feature of pic that is nearer to the lost protection than a login.
+    for closest in filter(None, dict.fromkeys(row.closest for _, row in matches)):
+        fix += f". Alternatively, {closest}"
+    if options.access.rules:
+        fix += (
+            ". Access rules count as protection only if they admit addresses alone, and no path or"
+            " country, and end with deny cidr 0.0.0.0/0 and deny cidr ::/0"
+        )
+    if Port.parse(host):
+        fix = f"To fix this, remove {ours} if everyone may connect" if ours else FOR_PORTS
+    text = f"{format_first_names(keys)} {'has' if len(keys) == 1 else 'have'} no effect in Pangolin"
+    facts = tuple(fact for key in keys for fact in list_facts(key, source.annotations.get(key)))
+    cause = Cause(Reason.FOREIGN_PROTECTION, text, fix, facts=facts)
+    return cause.with_source(source.annotated_title)
+
+
+def make_unprotected_warning(  # noqa: PLR0913 - the source, and what becomes of its host
     host: str,
+    source: Ingress,
     options: IngressOptions,
     *,
     hold: bool,
@@ -187,48 +218,26 @@ def make_unprotected_warning(
 
     Args:
         host: The public host, or the name of a port.
+        source: The source that has the protection.
         options: Has the other controller's annotations and policies, in `foreign_protection`.
         hold: Whether pic refuses to expose the host for this reason.
         is_live: Whether the host exists already, so that `hold` keeps only new paths out.
         needs_block: Whether the host must not be public, so that another warning says what it is.
     """
-    keys = list(map(str, options.foreign_protection))
-    lost = f"{format_first_names(keys)} {'has' if len(keys) == 1 else 'have'} no effect here"
-    # Another controller shares pic's prefix. `sso: "false"` does not override its keys, so the
-    # advice is to remove them.
-    with_our_prefix = [key for key in keys if key.startswith(PREFIX)]
+    cause = make_lost_cause(host, source, options)
     only_warn = f"set {wording.name_setting('foreignProtection')} to warn"
+    effect = f"the host {'would be' if needs_block else 'is'} public"
+    further = ""
     if Port.parse(host):
-        effect = "is not opened" if hold else "is open to everyone"
-        remove = (
-            f"To fix this, remove {format_first_names(with_our_prefix)} if everyone may connect"
-        )
-        remedy = remove if with_our_prefix else FOR_PORTS
-        if hold:
-            remedy += f". To open all such ports and hosts, {only_warn}"
-        return Problem(Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}. {remedy}", host)
-    how_to_be_public = (
-        f"remove {format_first_names(with_our_prefix)}" if with_our_prefix else "to false"
-    )
-    effect = "would be public" if needs_block else "is public"
-    if hold:
-        effect = "serves no new path or backend of this source" if is_live else "is not exposed"
-    message = (
-        f"{lost}, so the host {effect}. Set {_SSO} to true to"
-        f" require a login, or {how_to_be_public} if it should be public"
-    )
-    matches = filter(None, (find_row(protection.key) for protection in options.foreign_protection))
-    # `closest` names a feature of pic that is nearer to the lost protection than a login.
-    for closest in filter(None, dict.fromkeys(row.closest for _, row in matches)):
-        message += f". Alternatively, {closest}"
-    if options.access.rules:
-        message += (
-            ". Access rules count as protection only if they admit addresses alone, and no path or"
-            " country, and end with deny cidr 0.0.0.0/0 and deny cidr ::/0"
-        )
-    if hold and not is_live:
-        message += f". The host also becomes public if you remove that protection, or {only_warn}"
-    return Problem(Reason.FOREIGN_PROTECTION, message, host)
+        effect = f"{host} {'is not opened' if hold else 'is open to everyone'}"
+        further = f". To open all such ports and hosts, {only_warn}" if hold else ""
+    elif hold and is_live:
+        effect = "the host serves no new path or backend of this source"
+    elif hold:
+        effect = "the host is not exposed"
+        further = f". The host also becomes public if you remove that protection, or {only_warn}"
+    message = f"{cause.text}, so {effect}. {cause.fix}{further}"
+    return Problem(Reason.FOREIGN_PROTECTION, message, host, typed_cause=cause)
 
 
 def make_no_effect_remark(

@@ -14,7 +14,7 @@ from pic.engine.drive import driver
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.report.layout import blocks
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from tests.support.api import Api, deselected_ingress, fill_cluster, ingress, live_object
 from tests.support.deployed import urn
 from tests.support.deploying import CREATED, CREATING, OLD, Capture, UseEngine

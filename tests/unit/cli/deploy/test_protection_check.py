@@ -78,7 +78,9 @@ def run_pipeline(lab, forge, *, has_input=True):
 
 
 def list_unprotected(text):
-    return re.findall(r"! (\S+) +not (?:protected as asked|known to be protected)", text)
+    """Return the hosts of a failed check whose title says that a protection may be missing."""
+    _, *after = re.split("has failed: .*(?:too many|not known to be|does not apply).*", text)
+    return re.findall(r"! (\S+) .*\n +cause ", "".join(after))
 
 
 def fail_next_write(lab):
@@ -128,7 +130,7 @@ def test_the_warning_about_a_mistyped_role_is_a_sentence(lab):
 
     code, log, _ = run_schedule(lab)
 
-    assert (code, f"::warning::{WIKI} has lost access" in log) == (6, True)
+    assert (code, f"::warning::{WIKI} locks visitors out" in log) == (6, True)
 
 
 @on_both_forges
@@ -142,7 +144,7 @@ def test_the_summary_names_a_blocked_host_and_its_mistake(lab, forge):
     assert code == 6
     assert says(summary.partition("Warnings")[0], host("open"), "sso-role ")
     if forge == "github":
-        assert f"\n::warning::{host('open')} is blocked, although" in log
+        assert f"\n::warning::{host('open')} is down" in log
 
 
 @pytest.mark.parametrize("lab", ["pangolin"], indirect=True)
@@ -157,7 +159,7 @@ def test_a_protection_that_an_operator_lacks_fails_the_job(lab, asked):
     code, _, summary = run_schedule(lab)
 
     assert code == 6
-    assert re.search(rf"! {host('open')} +blocked, although", summary)
+    assert re.search(rf"! {host('open')} +blocked", summary)
 
 
 def test_an_offline_site_and_a_refused_host_do_not_fail_the_job(lab):

@@ -8,6 +8,7 @@ from pic.cli.views.status_view import Shown
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.model.host_status import label_hosts
+from pic.model.problems import HostProblem, Link
 from pic.planning.decision_log import FullDecisionLog
 from pic.report.plans import accounts
 from pic.report.plans.text import USUAL, View
@@ -26,8 +27,9 @@ def said(shown):
 
 
 def test_remedies_are_whole() -> None:
+    problem = HostProblem(Link.RESOURCE, ReadyState.ERROR, LONG)
     report = StatusReport(
-        (StatusRow(HOST, "prod", "web", readiness=ReadyState.ERROR, message=LONG),)
+        (StatusRow(HOST, "prod", "web", readiness=ReadyState.READY).with_problems(problem),)
     )
     asked = {"state": "refused", "host": HOST, "namespace": "prod", "ingress": "web"}
     shown = Shown(report=report, asked=[{**asked, "reason": "", "message": LONG}], is_direct=True)

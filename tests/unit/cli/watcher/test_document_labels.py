@@ -2,13 +2,16 @@ import json
 import lzma
 from dataclasses import replace
 
+import pytest
+
 from pic.cli.views.status_view import Shown
 from pic.cli.watcher import document
 from pic.cluster.status import StatusReport
+from pic.core.json_values import MalformedError
 from pic.model.notices import Ending, Held, HostOutcome, Ref, SourceAccount, Verdict
 
 
-def test_labels_are_stored_and_are_derived_for_an_older_status():
+def test_labels_are_stored_and_a_status_without_them_is_refused():
     outcomes = (
         HostOutcome("kept", Ending.HELD, is_kept=True),
         HostOutcome("kept", Ending.REFUSED),
@@ -29,17 +32,18 @@ def test_labels_are_stored_and_are_derived_for_an_older_status():
     del older["status"]["shown"]["labels"]
 
     assert document.load(content).shown.labels == shown.labels
-    assert document.load(lzma.compress(json.dumps(older).encode())).shown.labels == shown.labels
+    with pytest.raises(MalformedError, match="earlier release"):
+        document.load(lzma.compress(json.dumps(older).encode()))
 
 
 def test_a_stored_hold_has_one_wording_and_still_opens_its_host():
     move = Held(
         "a", Verdict.MOVED, "red", old="red (login)", new="blue (public)", reason="why", digest=""
     )
-    move = replace(move, ends_as_public=True, once_blocked=move, possible_reason="perhaps")
+    move = replace(move, ends_as_public=True, possible_reason="perhaps")
     shown = Shown(report=StatusReport(), held=[move])
 
     content = document.dump(document.Status(stack="prod", at="", until="", shown=shown))
 
     [read] = document.load(content).shown.held
-    assert (read.ends_as_public, read.once_blocked, read.possible_reason) == (True, None, None)
+    assert (read.ends_as_public, read.possible_reason) == (True, None)

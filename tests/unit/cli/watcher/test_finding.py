@@ -216,19 +216,6 @@ def test_each_place_shows_only_the_way_to_approve_that_works_there(cluster, comm
     assert ways(cluster.in_project(*command.split())) == {"--acknowledge"}
 
 
-def test_a_status_of_an_earlier_release_shows_its_offers(cluster):
-    def earlier(content):
-        stored = json.loads(lzma.decompress(content))
-        del stored["status"]["shown"]["offers"]
-        return lzma.compress(json.dumps(stored).encode())
-
-    offer_and_hold(cluster)
-    [offer] = document.load(cluster.content).shown.offers
-    cluster.rewrite(earlier)
-
-    assert f"{offer.what}: pic acknowledge {offer.digest}" in cluster.anywhere("status")[1]
-
-
 def test_only_the_remedy_of_the_last_run_is_an_offer_and_not_its_text(cluster):
     first, second, quoted = "a" * 12, "b" * 12, "c" * 12
     cluster.publish(PIC_LAST_ERROR=f"--acknowledge {quoted}", PIC_LAST_DIGEST=f"{first},{second}")

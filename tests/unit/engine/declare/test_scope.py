@@ -10,7 +10,7 @@ from pic.backend import state as states
 from pic.engine.declare import scope, stack_outputs
 from pic.engine.outcome.events import Outcome, parse_resource_name
 from pic.model.resources import Resource
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import Settings
 from tests.support import driving
 from tests.support.deployed import CLUSTER, TYPE, URN, A, B, C, make_context, make_live, wanted

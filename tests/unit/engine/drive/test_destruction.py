@@ -16,7 +16,7 @@ from pic.model.read_failures import UnresponsiveTarget
 from pic.model.register import RecordEntry, choose_bucket
 from pic.model.resource_types import RECORD_TYPE
 from pic.model.writes import Writes
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import TargetName
 from pic.snapshot import failures
 from tests.support import engine as mocks

@@ -22,7 +22,7 @@ from pic.planning import changes as comparing
 from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.planning.ownership.memory_builder import assemble_memory
 from pic.run import fingerprint
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.targets.registry import build_plan

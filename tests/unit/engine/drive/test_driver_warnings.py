@@ -9,7 +9,7 @@ from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan
 from pic.report import event_texts
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import Settings
 from tests.support import driving
 from tests.support import engine as mocks

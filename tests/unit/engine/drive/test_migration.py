@@ -11,7 +11,7 @@ from pic.cluster.listing import StatusError
 from pic.core.errors import ClusterError, PangolinError, RefusedError
 from pic.engine.drive import migration
 from pic.model.read_failures import UnresponsiveTarget
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import Settings, TargetName
 from tests.support.canned import Canned
 from tests.support.deployed import CLUSTER, A, B, make_context, make_state, wanted

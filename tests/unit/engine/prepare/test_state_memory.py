@@ -21,7 +21,7 @@ from pic.model.register import (
 from pic.model.resources import LiveResource, Record
 from pic.model.spec import HttpConfig
 from pic.planning.ownership.live_entries import make_entry_from_live
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.settings.parse import Settings
 from pic.snapshot.register import serialise_buckets
 from tests.support.deployed import (

@@ -9,5 +9,5 @@ def test_a_host_that_is_blocked_for_an_unknown_key_is_not_called_public():
 
         result = world.ask("prod", "up", "--yes")
 
-    assert "pic blocks" in result.warnings("a.example.com", "ProtectionMissing")[0]
-    assert "would be public" in result.warnings("a.example.com", "ForeignProtection")[0]
+    log = result.out + result.err
+    assert ("blocked: nobody gets in" in log, "is public" in log) == (True, False)

@@ -76,7 +76,7 @@ def test_a_hold_names_the_unfinished_move_as_the_cause_of_its_block():
 
     [held] = plan(world, settled(max_removals=0, max_removal_ratio=0)).held
 
-    assert says(held.reason, "move to another namespace was interrupted", "blocked")
+    assert says(held.reason, "move to another namespace was interrupted", "block the host")
 
 
 def test_the_record_of_a_finished_move_goes_with_the_next_change():

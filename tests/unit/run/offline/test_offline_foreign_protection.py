@@ -43,7 +43,7 @@ def test_a_host_that_gets_the_annotation_is_blocked(repo):
     repo.write("deploy/wiki.yaml", wiki())
 
     assert repo.changes() == {"updated": ["wiki"]}
-    assert says(repo.diff().out, "block wiki.example.com", AUTH_URL)
+    assert says(repo.diff().out, "blocked: nobody gets in", AUTH_URL)
 
 
 def test_an_untouched_host_on_both_sides_is_no_news(merged):

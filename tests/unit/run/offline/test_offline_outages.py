@@ -16,14 +16,15 @@ pytestmark = pytest.mark.slow
         ({"block_access": "flase"}, "block-access"),
     ],
 )
-def test_the_headline_names_the_outage_and_the_row_names_the_mistake(repo, slip, named):
+def test_the_headline_names_the_outage_and_the_comment_names_the_mistake(repo, slip, named):
     repo.write("deploy/blog.yaml", ingress("blog", **slip))
     review = repo.diff("--output=markdown")
     [row] = (line for line in review.out.splitlines() if line.startswith("| `blog.example.com`"))
 
     assert review.code == 6
     assert "### 1 host would be blocked by mistake\n" in review.out
-    assert mentions(row.replace("\\", ""), "blocked by mistake", named)
+    assert "blocked by mistake" in row
+    assert mentions(review.out.replace("\\", ""), named)
     assert repo.report()["blockedByMistake"] == ["blog.example.com"]
 
 

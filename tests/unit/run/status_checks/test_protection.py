@@ -149,7 +149,7 @@ def test_a_host_that_is_blocked_for_an_address_list_is_in_error(stack):
 
     code, row = stack.row()
 
-    assert (code, row["access"], row["problems"][0]["link"]) == (6, "blocked", "proxy")
+    assert (code, row["access"], row["problems"][0]["link"]) == (6, "blocked", "protection")
 
 
 def test_a_rule_for_every_path_gets_a_warning_until_addresses_are_denied_too(stack):

@@ -106,7 +106,7 @@ def test_an_edited_identifier_is_named_by_each_report(host):
     assert host.check_status() == FAILS
     assert says(host.ask("status").out, "identifier")
     assert HOST in host.ask("status", "--access", "public").out
-    assert says(host.ask("explain", HOST).out.splitlines()[:5], "not in force", "lacks the block")
+    assert says(host.ask("explain", HOST).out.splitlines()[:6], "not in force", "lacks the block")
     page = host.ask("page").out
     assert "lacks the block" in page
     assert "2 public" in page

@@ -49,7 +49,7 @@ def list_unmet(request):
 def test_a_protection_under_a_wrong_key_is_missing(list_unmet, written, actual):
     (cause,) = list_unmet(written, actual)
 
-    assert next(iter(written)) in cause.message
+    assert next(iter(written)) in cause.text
 
 
 @pytest.mark.parametrize(

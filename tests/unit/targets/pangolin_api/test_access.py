@@ -19,8 +19,9 @@ from pic.model.register import Register
 from pic.model.snapshot import Snapshot
 from pic.planning.sources import annotations
 from pic.planning.sources.keys import SECRET_REFS
+from pic.run.context import RunContext
 from pic.run.readers import Reading
-from pic.run.run_context import RunContext, gather_context
+from pic.run.run_context import gather_context
 from tests.support.api import ingress
 from tests.support.pangolin_server import on_each_profile
 from tests.support.publishing import HOST, Publisher, publishing

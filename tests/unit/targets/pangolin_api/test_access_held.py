@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from pic.planning.guard.auto_approval.access_annotations import summarise
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from tests.support.api import ingress
 from tests.support.pass_through import passing
 from tests.support.publishing import HOST, Publisher, publishing

@@ -8,7 +8,7 @@ import pytest
 
 from pic.model.notices import Reason
 from pic.model.register import format_time, parse_time
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.targets.pangolin_api.target import PangolinApi
 from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing

@@ -9,7 +9,7 @@ import pytest
 from pic.core.errors import FailureClass
 from pic.model.notices import Reason, Verdict
 from pic.model.register import Register
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.targets.pangolin_api.client import naming
 from tests.support.api import STACK_ID, deselected_ingress, ingress
 from tests.support.publishing import HOST, LISTS, Publisher, publishing

@@ -13,7 +13,7 @@ from pic.core.errors import PangolinError
 from pic.model.access_control.access import Access, parse_rule
 from pic.model.notices import Reason
 from pic.run import published_status
-from pic.run.run_context import RunContext
+from pic.run.context import RunContext
 from pic.targets.pangolin_api.target import PangolinApi
 from tests.support.api import ingress, serving
 from tests.support.pangolin_client import raising

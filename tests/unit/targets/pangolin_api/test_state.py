@@ -21,7 +21,8 @@ from pic.model.register import HostEntry, Register
 from pic.model.resource_id import ResourceId
 from pic.model.resource_types import PUBLIC_TYPE
 from pic.run import fingerprint
-from pic.run.run_context import RunContext, read_host_settings
+from pic.run.context import RunContext
+from pic.run.run_context import read_host_settings
 from pic.snapshot.operator_object import OperatorObject
 from pic.targets.pangolin_api import state as public_state
 from pic.targets.pangolin_api.host import PangolinHost

@@ -77,7 +77,7 @@ def test_a_strict_stack_blocks_the_host_until_the_loss_is_settled(stack, way_out
     stack.exposed()
     held = stack.held()["weakened"]
 
-    assert says(held["reason"], "red-door", "blocked")
+    assert says(held["reason"], "red-door", "block the host")
     assert (stack.up(), stack.up(), stack.route()) == (8, 8, BLOCKED)
     assert stack.pic("status").code == 6
 

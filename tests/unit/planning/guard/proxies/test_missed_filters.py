@@ -192,4 +192,4 @@ def test_a_policy_that_keeps_its_external_check_can_lose_its_login():
         stack.up()
         stack.policy(**check)
 
-        assert (bool(stack.up().warnings(HOST, LOST)), stack.pic("status").code) == (True, 6)
+        assert (f"({LOST})" in stack.up().err, stack.pic("status").code) == (True, 6)

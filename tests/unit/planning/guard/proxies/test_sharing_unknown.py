@@ -93,7 +93,7 @@ def test_such_a_route_also_blocks_a_host_whose_removal_is_held(stack):
     stack.ingress("red/web2", theirs=PLUGIN)
     stack.settings |= {"maxRemovals": 0, "maxRemovalRatio": 0}
 
-    assert says(stack.notices()["UnknownFilter"], "is to be blocked")
+    assert says(stack.notices()["UnknownFilter"], "decided to block")
     assert says(stack.held()["removed"]["reason"], "a filter that pic does not know")
     assert (stack.up(), stack.up(), stack.route()) == (8, 8, BLOCKED)
 

@@ -61,7 +61,7 @@ def test_a_live_host_that_gains_a_list_is_blocked_until_the_list_goes(stack):
     stack.exposed()
     stack.up()
     stack.ingress("red/web2", theirs=LISTED)
-    assert says(stack.notices()["AllowListBypassed"], "red/web2", "is to be blocked")
+    assert says(stack.notices()["AllowListBypassed"], "red/web2", "decided to block")
     assert (stack.up(), stack.up(), stack.route()) == (6, 6, BLOCKED)
     assert "red-lan@kubernetescrd" in stack.pic("status").out
 

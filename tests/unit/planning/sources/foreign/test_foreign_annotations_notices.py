@@ -10,6 +10,7 @@ from pic.planning.sources.foreign.lost_annotations import (
     make_unprotected_warning,
     select_unreplaced_protections,
 )
+from tests.support.tenants import ingress
 from tests.support.wording import says
 
 NGINX = "nginx.ingress.kubernetes.io/"
@@ -23,7 +24,10 @@ def test_a_warning_names_the_annotations_and_the_ways_out() -> None:
 
     assert keys == (Misplaced(f"{NGINX}auth-type"), Misplaced(f"{NGINX}auth-url"))
     problem = make_unprotected_warning(
-        "a.example.com", IngressOptions(foreign_protection=keys), hold=False
+        "a.example.com",
+        ingress("a.example.com"),
+        IngressOptions(foreign_protection=keys),
+        hold=False,
     )
     assert problem == Problem(Reason.FOREIGN_PROTECTION, problem.message, "a.example.com")
     assert says(problem.message, *keys, SSO, "pangolin.ingress.k8s.io/basic-auth-secret-ref")
@@ -32,6 +36,7 @@ def test_a_warning_names_the_annotations_and_the_ways_out() -> None:
 def test_a_held_host_is_said_not_to_be_exposed() -> None:
     problem = make_unprotected_warning(
         "a.example.com",
+        ingress("a.example.com"),
         IngressOptions(foreign_protection=[Misplaced(f"{NGINX}auth-url")]),
         hold=True,
     )
@@ -43,7 +48,10 @@ def test_a_warning_names_a_bounded_number_of_annotations() -> None:
     keys = [f"a/{number:02}" for number in range(MOST_KEYS + 3)]
 
     problem = make_unprotected_warning(
-        "a.org", IngressOptions(foreign_protection=tuple(map(Misplaced, keys))), hold=False
+        "a.org",
+        ingress("a.org"),
+        IngressOptions(foreign_protection=tuple(map(Misplaced, keys))),
+        hold=False,
     )
 
     assert says(problem.message, "a/09", 3)
