@@ -35,6 +35,8 @@
 14. Whoever sound sources admit reaches the Service that they name. While something waits, so does
     whoever the old and the new sources both admit and send there. A deleted resource returns as it
     was, or the run is not green. `guests`, `routing` and `imposed` check this.
+15. A finding fails no run only if a person has accepted it, with those facts. Its digest works
+    once, and changes no host. `acceptances` checks this.
 
 `proxies` and `tenancy` say what they mean behind a proxy, `edits` with `pic:autoApprove`, and
 `dashboard_renames` for a renamed resource. `exceptions` has the cases in which they do not hold.
@@ -57,7 +59,7 @@ from tests.histories.exceptions import Excuse
 from tests.histories.ledger import asked_doors
 from tests.histories.steps import NAMESPACES, PORTS, RECORDS, WORDS, full_name, gateway_of
 
-NUMBERS = range(1, 15)
+NUMBERS = range(1, 16)
 ENDS_WELL = (0, 3, 8)
 _NOUNS = {"enabled": "block", "blocked": "block", "private": "privacy"}
 _NOUNS |= {"certificate": "demand for a certificate", "rules": "rules"}

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from random import Random
 
 from tests.histories import choosing, replaying, troubles
+from tests.histories.choosing_acceptances import with_acceptances
 from tests.histories.choosing_accounts import with_accounts
 from tests.histories.choosing_edits import EditChooser, with_explicit
 from tests.histories.choosing_intrusions import choose_ending
@@ -34,6 +35,7 @@ TOPICS = (
     "accounts",
     "reinstalls",
     "paths",
+    "acceptances",
 )
 CRASH = "the referee crashes"
 
@@ -83,7 +85,7 @@ def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
     a third of the histories that lack it, and `intrusions` gives half of all histories an ending.
     `accounts` adds steps about names and rollbacks to three in eleven, and changes no other step.
     `reinstalls` adds new ids for the roles to two others in eleven. `paths` replaces two in
-    thirteen with `history_of_paths`.
+    thirteen with `history_of_paths`. `acceptances` adds runs that accept findings to every fourth.
     """
     if "paths" in topics and number % 13 in (11, 12):
         return history_of_paths(seed, number)
@@ -101,6 +103,8 @@ def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
         chosen = with_accounts(Random(f"{seed} {number} accounts"), chosen)  # noqa: S311
     if "reinstalls" in topics and number % 11 in (3, 7):
         chosen = with_reinstall(Random(f"{seed} {number} reinstalls"), chosen)  # noqa: S311
+    if "acceptances" in topics and number % 4 == 2:
+        chosen = with_acceptances(Random(f"{seed} {number} acceptances"), chosen)  # noqa: S311
     return [*chosen, Settle()]
 
 

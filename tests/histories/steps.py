@@ -476,6 +476,8 @@ class Up(Step):
             2 from the one before, and so on.
         again: Whether to pass every digest once more that an earlier deployment got.
         review: Whether `pic diff` runs first, and has to predict the run.
+        accept: Which digests of findings to pass: the `new` ones of the last run that had any, or
+            all that are `used`.
     """
 
     stack: str = "prod"
@@ -485,9 +487,10 @@ class Up(Step):
     review: bool = False
     age: int = 0
     again: bool = False
+    accept: str = ""
 
     def details(self):
-        options = "acknowledge", "take_over", "full", "review", "age", "again"
+        options = "acknowledge", "take_over", "full", "review", "age", "again", "accept"
         return [it for it in options if getattr(self, it)]
 
 
