@@ -25,7 +25,8 @@ from pic.engine.declare import scope
 from pic.model.names import BUCKET_LABEL
 from pic.model.resource_types import KIND
 from pic.run import stack_config
-from pic.run.run_context import RunContext, read_and_plan
+from pic.run.context import RunContext
+from pic.run.run_context import read_and_plan
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
