@@ -96,11 +96,11 @@ class Reason(StrEnum):
     )
     ACKNOWLEDGEMENT_UNUSED = _declare_warning(
         "AcknowledgementUnused",
-        "A digest that you gave to approve a held change matches no such change. The digest was"
-        " already used, or someone has edited the change since.",
+        "A digest that you gave matches no held change, and no finding that still fails. The digest"
+        " was already used, or the change or the finding is now a different one.",
         lambda: (
-            f"Remove the digest from {wording.name_setting('acknowledge')}."
-            " If a change is still held, approve it with its current digest."
+            f"Leave the digest out, or remove it from {wording.name_setting('acknowledge')}."
+            " If pic shows another digest now, use that one."
         ),
     )
     ADDRESS_GUESS = _declare_normal(

@@ -4,7 +4,7 @@ Hosts with equal causes share an entry. A report leaves out each notice that a t
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pic.core import wording
@@ -155,13 +155,14 @@ def format_accepted(troubles: Sequence[Trouble]) -> str:
     return _format_entries(f"Accepted: {_count_effects(accepted)}", accepted, str)
 
 
-def mention_accepted(troubles: Iterable[Trouble]) -> str:
-    """Return one line that names the hosts with accepted findings; empty without any."""
-    hosts = sorted({trouble.host for trouble in troubles if trouble.is_accepted})
+def mention_accepted(troubles: Sequence[Trouble], new: Collection[str] = ()) -> str:
+    """Return what a run has accepted at the `new` hosts, or else a line about the other hosts."""
+    accepted = [trouble for trouble in troubles if trouble.is_accepted]
+    if confirmation := format_accepted([trouble for trouble in accepted if trouble.host in new]):
+        return confirmation
+    hosts = format_first_names(sorted({trouble.host for trouble in accepted}))
     command = wording.format_command("status")
-    return (
-        f"Accepted findings remain at {format_first_names(hosts)}. See {command}" if hosts else ""
-    )
+    return f"Accepted findings remain at {hosts}. See {command}" if accepted else ""
 
 
 def _count_effects(troubles: Iterable[Trouble]) -> str:

@@ -9,6 +9,7 @@ from pic.core.errors import SettingsError, TargetError
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice
 from pic.model.plan import Plan
+from pic.model.register import NO_ACCEPTANCE
 from pic.model.resources import LiveResource
 from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
@@ -83,6 +84,17 @@ class RunContext:
     def size(self) -> int:
         """The number of hosts that the engine handles, whether they stay, come or go."""
         return len(self.plan.resources) + len(self.changes.removed)
+
+    @property
+    def newly_accepted(self) -> set[str]:
+        """The hosts at which this run accepts a finding."""
+        planned = self.plan.register.acceptances if self.plan.register else {}
+        known = self.memory.acceptances if planned else {}
+        return {
+            host
+            for host, accepted in planned.items()
+            if accepted.serial > known.get(host, NO_ACCEPTANCE).serial
+        }
 
     @property
     def refused_count(self) -> int:

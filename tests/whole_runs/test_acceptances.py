@@ -49,7 +49,7 @@ def accept(host):
     digest, writes = read_digest(host), len(host.server.writes)
     run = host.lab.up("--acknowledge", digest)
     assert (run.code, len(host.server.writes)) == (0, writes), run.err
-    assert "AcknowledgementUnused" not in run.err
+    assert ("AcknowledgementUnused" in run.err, "Accepted: 1 host" in run.out) == (False, True)
     return digest
 
 

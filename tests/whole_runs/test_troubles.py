@@ -6,6 +6,8 @@ from collections import Counter
 
 import pytest
 
+from pic.model.troubles import Cause
+from pic.planning.guard.rules import temporary_blocks
 from tests.histories import objects, steps
 from tests.support.narrowing import HOST, new_host
 from tests.support.wording import says
@@ -136,6 +138,20 @@ def test_explain_has_one_headline_for_each_block_by_mistake(host):
     headlines = [host.ask("explain", f"{word}.example.com").out.splitlines()[0] for word in "ab"]
 
     assert headlines == [f"{word}.example.com is down (access: blocked)" for word in "ab"]
+
+
+def test_a_new_rule_of_the_guard_explains_why_a_new_host_is_not_exposed(host, monkeypatch):
+    def block_port(case, fate):
+        cause = Cause("ProtectionMissing", "its port needs a login", "Add one")
+        source = fate.resource.owners[0].about
+        is_meant = case.name == HOST
+        return temporary_blocks.block_and_warn(case, fate, source, cause) if is_meant else fate
+
+    monkeypatch.setattr(temporary_blocks, "block_unfinished_move", block_port)
+    host.deploy()
+
+    reports = host.ask("status"), host.ask("explain", HOST)
+    assert [count_lines(report, "its port needs a login") for report in reports] == [1, 1]
 
 
 @slow

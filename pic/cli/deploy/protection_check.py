@@ -50,12 +50,11 @@ def deploy_and_check(
     record.protection = _check_hosts(options, environment, record)
     if record.protection.error:
         raise record.protection.error
-    for line in filter(
-        None, (record.protection.success, words.mention_accepted(record.protection.findings))
-    ):
-        conclusion.Output(options, environment, log_only=options.log_only).print_line(
-            line, logs.INFO
-        )
+    output = conclusion.Output(options, environment, log_only=options.log_only)
+    new = record.context.newly_accepted if record.context else ()
+    accepted = words.mention_accepted(record.protection.findings, new)
+    for text in filter(None, (record.protection.success, accepted)):
+        output.print_line(text, logs.INFO)
     return code
 
 

@@ -55,9 +55,9 @@ def build_messages(
         found = [
             *_describe_notices(words.omit_cited(groups.omit_hold_notices(held, notices), findings)),
             *_list_notices(context.doubts, Level.NORMAL),
-            _describe_changes(context, final, view),
+            _describe_changes(context, final, view, findings),
             (Level.WARNING, text_report.render_held(held)),
-            (Level.NORMAL, words.mention_accepted(findings)),
+            (Level.NORMAL, words.mention_accepted(findings, context.newly_accepted)),
         ]
     return [(level, text) for level, text in found if text]
 
@@ -96,12 +96,14 @@ def _list_notices(notices: Iterable[Notice], level_of_rest: Level) -> Iterator[M
         yield level_of_rest, text_report.describe_omitted_notices(len(ordered) - most)
 
 
-def _describe_changes(context: RunContext, final: FinalPlan, view: PlanView) -> Message:
+def _describe_changes(
+    context: RunContext, final: FinalPlan, view: PlanView, findings: Sequence[Trouble]
+) -> Message:
     plan = stack_config.with_remarks(context.plan, context.config.remarks)
     changes = _without_untracked(final, _without_waiting(context))
     review = reviews.build(reviews.StackRef(PROJECT, changes.stack), plan, changes)
     text = engine_plan.render(
-        reviews.with_host_kind(review, context.settings),
+        replace(reviews.with_host_kind(review, context.settings), findings=findings),
         engine_plan.PLANNED if final.may_deploy else engine_plan.REFUSED,
         may_skip=view.may_skip,
         details=view.details,
