@@ -28,14 +28,12 @@ def test_a_held_host_stays_unchanged_but_gets_a_new_protection_at_once(stage: St
 
     assert (answer.code, answer.steps) == (1, (("update", stage.host("protected")),))
     # An invalid value keeps a host blocked, but does not ask for that.
-    assert mention_each(answer.complaints[:1], [stage.host("block"), "block-access"])
+    findings = [stage.host("block"), "block-access", stage.host("login"), "/sso is"]
+    assert mention_each(answer.complaints[:1], findings)
     assert mention_each(
         answer.warnings,
         ["BackendNotFound", f"{bare}/protected"],
         ["BackendNotFound", f"{bare}/service"],
-        ["InvalidAnnotation", f"{stage.name}/block"],
-        ["InvalidAnnotation", f"{stage.name}/login"],
-        ["ProtectionMissing", f"{stage.name}/block"],
         ["TargetCannot", f"{bare}/protected"],
         ["TunnelNotFound", f"{stage.name}/tunnel"],
     )
