@@ -129,9 +129,11 @@ def _describe_logins(policy: AccessPolicy) -> str:
     if policy.emails is not None:
         ways.append("its whitelist")
     ways += (f"whoever has the {CREDENTIALS[part]}" for part in policy.credentials)
+    if not ways:
+        return "whoever has a certificate" if policy.certificate else "whoever passes its login"
     names = join_with_and(ways) if len(ways) <= 3 else format_first_names(ways, 3)
     if not policy.sso or (policy.is_read(Part.ROLES) and policy.is_read(Part.USERS)):
-        return f"only {names}" if ways else "whoever has a certificate"
+        return f"only {names}"
     return f"{names}, and perhaps others,"
 
 

@@ -110,6 +110,16 @@ def test_failures_come_last_and_open_hosts_before_outages(host):
     assert places == sorted(places)
 
 
+def test_a_host_that_only_asks_for_a_certificate_is_said_to_do_so(host):
+    host.deploy()
+    host.edit_in_dashboard("certificate", value=True)
+    host.apply(**ROLE)
+
+    status = host.ask("status")
+
+    assert (status.code, count_lines(status, "whoever has a certificate")) == (6, 1)
+
+
 def test_a_host_that_keeps_its_login_is_said_to_have_it(host):
     edit(host, ROLE, TYPO)
 
