@@ -120,6 +120,16 @@ def test_a_host_that_only_asks_for_a_certificate_is_said_to_do_so(host):
     assert (status.code, count_lines(status, "whoever has a certificate")) == (6, 1)
 
 
+def test_the_status_calls_a_host_refused_although_another_resource_serves_it(host):
+    host.deploy(sso="true")
+    host.edit_identifier("by-hand")
+    host.apply(**SLIPS["secret"][1])
+
+    status = host.ask("status")
+
+    assert (status.code, count_lines(status, rf"^refused +{HOST}")) == (6, 1)
+
+
 def test_a_host_that_keeps_its_login_is_said_to_have_it(host):
     edit(host, ROLE, TYPO)
 

@@ -188,9 +188,14 @@ class Shown:
         holds = {
             (Ending.HELD, change.host.partition("/")[0], change.verdict) for change in self.held
         }
+        # If another resource serves a refused host, its trouble does not say that it is refused.
+        served = {
+            row.host for row in self.report.rows if self.labels.get(row.host) == Ending.REFUSED
+        }
+        explaining = [trouble for trouble in self.troubles if trouble.host not in served]
         asked = [
             host
-            for host in _omit_explained(self.asked, self.troubles)
+            for host in _omit_explained(self.asked, explaining)
             if (host["state"], host["host"], host["reason"]) not in holds
         ]
         outcomes = [outcome for source in self.sources for outcome in source.hosts]
