@@ -190,8 +190,12 @@ def _predict_findings(context: RunContext, sources: Sources) -> list[Trouble]:
 
 
 def predict_from_sources(context: RunContext) -> list[Trouble]:
-    """Return the findings that need no live host: those of written hosts that require a login."""
-    hosts = {resource.host for resource in context.changes.written if resource.requires_login}
+    """Return the findings of the written hosts that require a login, and have rules in its place.
+
+    Of a host without rules, only Pangolin shows whether the dashboard has given it a login.
+    """
+    written = context.changes.written
+    hosts = {it.host for it in written if it.requires_login and it.spec.access.rules}
     findings = protection_findings.predict_findings(context, hosts) if hosts else ()
     return [finding for finding in findings if finding.effect in (Effect.OPEN, Effect.UNAPPLIED)]
 

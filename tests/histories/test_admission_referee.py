@@ -142,10 +142,15 @@ def test_the_referee_notices_a_reused_id_that_is_taken_for_a_rename(monkeypatch)
 
 
 def test_the_topic_of_accounts_only_adds_steps():
-    older = [topic for topic in machine.TOPICS if topic != "accounts"]
+    # The acceptances come later, and follow the deployments at random.
+    topics = [topic for topic in machine.TOPICS if topic != "acceptances"]
+    older = [topic for topic in topics if topic != "accounts"]
     longer = 0
     for number in range(22):
-        plain, woven = machine.history(1, number, topics=older), machine.history(1, number)
+        plain, woven = (
+            machine.history(1, number, topics=older),
+            machine.history(1, number, topics=topics),
+        )
         remaining = iter(woven)
         assert all(step in remaining for step in plain)
         assert not any(isinstance(step, (Namesake, ChangeAddress)) for step in plain)
