@@ -133,6 +133,7 @@ class EntryNotes:
     opened_behind_block: bool = False
     displaced_rules: Rules | None = None
     cut_lists: Access = NO_ACCESS
+    excused_signs: tuple[str, ...] = ()
 
 
 NO_NOTES = EntryNotes()

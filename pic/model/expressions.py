@@ -35,6 +35,11 @@ def compute_bounds(expression: str) -> tuple[bytes, bytes]:
     return first, last
 
 
+def matches(expression: str, path: str) -> bool:
+    """Say whether the proxy would find a valid expression in a path."""
+    return re2.search(expression, path) is not None
+
+
 def _is_anchored(expression: str) -> bool:
     """Say whether an expression matches only at the start. In `^/a|/b`, `/b` matches anywhere."""
     # Between \Q and \E, parentheses are plain text.

@@ -16,6 +16,7 @@ from pic.model.notices import Misplaced, Problem, Reason, Ref
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.ports import HostOrPort
 from pic.model.proxies import Filter, ProxyRule
+from pic.model.signs import Sign
 
 # Identifies an object, usually by its namespace and its name.
 type Key = tuple[str, str]
@@ -135,7 +136,7 @@ class IngressPath:
         others: More backends, which get equal shares of the requests. Only a route has them.
         rewrite: The change that a filter of a route makes to the path.
         is_conditional: Whether a route's match takes only some of its requests, as by a header.
-        may_be_guarded: Whether a filter of a route may keep requests from the backend.
+        may_be_guarded: Whether a filter or a sign may keep requests from the backend.
         obstacle: Why Pangolin cannot apply the route's rule for it, which planning adds.
     """
 
@@ -219,7 +220,7 @@ class Ingress:
         gateway: The Gateway that owns its hosts in its place, with `target: gateway`.
         misplaced: Protecting annotations of ours on its Services, class, namespace or ListenerSets.
         filters: The filters of policies, and of a Gateway's fields, before a route or a listener.
-            Of the harmless ones it has only a SecurityPolicy that replaces that of the Gateway.
+            Of the harmless ones it has only those of policies that replace another one.
         foreign_protections: The limits on its visitors under other tools, besides its own
             annotations: a field, or an annotation of a backend.
         has_tls: Whether it has `spec.tls`.
@@ -246,7 +247,7 @@ class Ingress:
     gateway: Owner | None = None
     misplaced: tuple[Misplaced, ...] = ()
     filters: tuple[Filter, ...] = ()
-    foreign_protections: tuple[Misplaced, ...] = ()
+    foreign_protections: tuple[Sign, ...] = ()
     has_tls: bool = False
     controller: str = ""
     has_own_address: bool = False
@@ -330,6 +331,8 @@ class Middleware:
         ranges: The addresses that its allow list admits; empty if pic cannot tell.
         plugins: The names of its plugins.
         spec_hash: A hash of the part of its spec that a snapshot keeps.
+        changes_requests: Whether it changes paths or request headers, or redirects other than to
+            HTTPS.
     """
 
     namespace: str
@@ -339,6 +342,7 @@ class Middleware:
     ranges: tuple[str, ...] = ()
     plugins: tuple[str, ...] = ()
     spec_hash: str = ""
+    changes_requests: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -486,6 +490,7 @@ class HttpRoute(NamedTuple):
         status: None for a route of a branch, which no controller has seen yet.
         proxy_rules: All rules, as its Gateway serves them.
         tls_policies: The BackendTLSPolicies of its backends, as messages name them.
+        affected_by: The conditions of its status that name a policy, such as `AuthPolicyAffected`.
     """
 
     parents: tuple[ParentRef, ...]
@@ -493,6 +498,7 @@ class HttpRoute(NamedTuple):
     status: tuple[Acceptance, ...] | None
     proxy_rules: tuple[ProxyRule, ...] = ()
     tls_policies: tuple[str, ...] = ()
+    affected_by: tuple[str, ...] = ()
 
 
 def parse_managed_hosts(ingresses: Iterable[Ingress]) -> frozenset[str]:

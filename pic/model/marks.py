@@ -20,6 +20,8 @@ class FlagMark(Enum):
     MANY_LOGINS: The host was to lose its login with more others than `pic:autoApprove` allows.
     IMPOSED_LOGIN: No owner of the host asks for its login, and the host had none before.
     IMPOSED_BLOCK: The same for its block.
+    SIGN_BLOCK: The host is blocked for another controller's protection, and stays so if pic can no
+        longer read that.
     """
 
     INFERRED = auto()
@@ -28,6 +30,7 @@ class FlagMark(Enum):
     MANY_LOGINS = auto()
     IMPOSED_LOGIN = auto()
     IMPOSED_BLOCK = auto()
+    SIGN_BLOCK = auto()
 
 
 IMPOSED_MARKS = frozenset({FlagMark.IMPOSED_LOGIN, FlagMark.IMPOSED_BLOCK})

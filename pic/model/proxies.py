@@ -24,6 +24,8 @@ ADDRESS_HEADER = re.compile(
     r"|x-envoy-(external-address|internal)",
     re.IGNORECASE,
 )
+# Envoy Gateway's filter rewrites a path, answers by itself, or adds credentials for the backend.
+ENVOY_ROUTE_FILTER = ("gateway.envoyproxy.io", "HTTPRouteFilter")
 # The `detail` of an address list that is a required client certificate.
 CERTIFICATE = "requires a client certificate"
 
@@ -89,6 +91,8 @@ class Filter:
         section: The listener or the rule that a policy names; empty for the whole object.
         whole_host: Whether it also applies to the other routes of the host.
         is_unread: Whether pic cannot find or read the object that defines it.
+        is_partial: Whether strangers may get past it, as they do if a list allows by default.
+        merges: Whether its policy adds to a less specific one, and does not replace it.
     """
 
     kind: FilterKind
@@ -100,6 +104,8 @@ class Filter:
     whole_host: bool = False
     is_unread: bool = False
     spec_hash: str = ""
+    is_partial: bool = False
+    merges: bool = False
 
     @classmethod
     def make_unread(cls, name: str) -> Filter:
@@ -148,6 +154,11 @@ class Reference:
     namespace: str
     name: str
     port: int | None = field(default=None, compare=False)
+
+    @property
+    def title(self) -> str:
+        """`Kind namespace/name`, or a name of Traefik such as `auth@file` as it is."""
+        return self.name if "@" in self.name else f"{self.kind} {self.namespace}/{self.name}"
 
 
 @dataclass(frozen=True, slots=True)

@@ -127,6 +127,8 @@ class ProxyEntry:
         passed: Each filter that may keep visitors out. That includes a filter which has since left
             its route, or whose route is absent.
         backends: A hash for each backend of the routes (`guard.second_names`).
+        login_paths: The paths that have a login, or whose route with one was deleted, each with the
+            hash of its backend (`guard.proxies.uncovered_backends`).
     """
 
     address: str
@@ -138,6 +140,7 @@ class ProxyEntry:
     protected: tuple[str, ...] = ()
     passed: tuple[PassedFilter, ...] = ()
     backends: tuple[str, ...] = ()
+    login_paths: tuple[str, ...] = ()
 
     @property
     def protects(self) -> bool:
@@ -231,6 +234,8 @@ class HostEntry(HostOrPort):
             the dashboard, while their return waits. For rules, it has pic's whole former list.
         opened_at: When `pic:autoApprove` let the host lose its login, which counts towards the
             limit on such losses (`guard.explicit_edits`); empty once it has a login again.
+        excused_signs: Hashes of its sources with `sso: "false"`, and of the protections of other
+            controllers that this value excuses (`hosts.signs.excuses`).
 
     pic writes the register before it writes the host to Pangolin. That write is unconfirmed until a
     run has seen it complete. If it fails, the next fields tell pic's leftovers from edits by
@@ -302,6 +307,7 @@ class HostEntry(HostOrPort):
     cut_lists: Access = NO_ACCESS
     dropped_login: bool = False
     opened_at: str = ""
+    excused_signs: tuple[str, ...] = ()
 
     def index_member_ids(self, part: Part) -> dict[str, str]:
         """Return the id of each role or of each user by its name; an unknown id is empty."""

@@ -15,6 +15,7 @@ _TEXT_BY_FLAG = {
     FlagMark.MANY_LOGINS: formats.MANY_LOGINS_MARK,
     FlagMark.IMPOSED_LOGIN: formats.IMPOSED_LOGIN_MARK,
     FlagMark.IMPOSED_BLOCK: formats.IMPOSED_BLOCK_MARK,
+    FlagMark.SIGN_BLOCK: formats.SIGN_BLOCK_MARK,
 }
 _FLAG_BY_TEXT = {text: flag for flag, text in _TEXT_BY_FLAG.items()}
 

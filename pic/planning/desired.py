@@ -9,6 +9,7 @@ from pic.model.access_control.policy import AccessPolicy
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Notice, Problem, Ref, Stop
 from pic.model.resources import LiveResource, Record, Resource
+from pic.model.signs import SignedPath
 from pic.model.troubles import Cause
 
 
@@ -57,6 +58,7 @@ class RequestedAccess(NamedTuple):
         no_sso: Whether a source has `sso: "false"`.
         unsure_signs: What may ask for a protection that pic does not apply, and is too vague to
             block the host for. Each fails the status while the host is public.
+        signed_paths: The live paths that rely on a protection of another controller.
     """
 
     policy: AccessPolicy
@@ -64,6 +66,7 @@ class RequestedAccess(NamedTuple):
     is_complete: bool = True
     no_sso: bool = False
     unsure_signs: tuple[Cause, ...] = ()
+    signed_paths: tuple[SignedPath, ...] = ()
 
 
 class ProtectionRequest(NamedTuple):
@@ -157,6 +160,7 @@ class Desired:
         claimants: Who wins each claimed host.
         unclear_requirements: The hosts whose `require-login` is only invalid or misspelt.
         invalid_sso: The mistakes of each claimed host whose `sso` is neither true nor false.
+        excused_signs: As in `HostEntry`, for each host that has a resource.
         narrowers: One for the target of the hosts; empty if there is none, or it has not answered.
     """
 
@@ -191,6 +195,7 @@ class Desired:
     claimants: Mapping[str, Claimants] = frozendict()
     unclear_requirements: frozenset[str] = frozenset()
     invalid_sso: Mapping[str, tuple[Cause, ...]] = frozendict()
+    excused_signs: Mapping[str, tuple[str, ...]] = frozendict()
     narrowers: tuple[HostNarrower, ...] = field(default=(), compare=False, repr=False)
 
     def __or__(self, other: Desired) -> Desired:

@@ -41,14 +41,21 @@ POLICY = "SecurityPolicy"
 CLIENT_POLICY = "ClientTrafficPolicy"
 EXTENSION_POLICY = "EnvoyExtensionPolicy"
 PATCH_POLICY = "EnvoyPatchPolicy"
+# Of several policies of such a kind, the most specific one replaces the others, unless it merges.
+REPLACING_POLICIES = (POLICY, CLIENT_POLICY, EXTENSION_POLICY)
 # The fields of a SecurityPolicy with which Envoy itself asks for credentials, at any address.
 POLICY_LOGINS = ("apiKeyAuth", "basicAuth", "jwt", "oidc")
 # The types of Middleware that ask for a password, and those that treat all visitors alike.
 MIDDLEWARE_LOGINS = ("basicAuth", "digestAuth")
-HARMLESS_MIDDLEWARES = (
+# These are harmless only if the proxy applies them: they may hide a path, or vouch for a visitor.
+REWRITING_MIDDLEWARES = (
     *("addPrefix", "replacePath", "replacePathRegex", "stripPrefix", "stripPrefixRegex"),
+    "passTLSClientCert",
+)
+HARMLESS_MIDDLEWARES = (
+    *REWRITING_MIDDLEWARES,
     *("redirectRegex", "redirectScheme", "errors", "chain"),
-    *("headers", "contentType", "passTLSClientCert", "encodedCharacters", "grpcWeb"),
+    *("headers", "contentType", "encodedCharacters", "grpcWeb"),
     *("buffering", "circuitBreaker", "compress", "inFlightReq", "rateLimit", "retry"),
 )
 # The register is made of them. pic reads them by a label, so they are no row of the table below.
@@ -115,6 +122,10 @@ def list_gateway_namespaces(settings: Settings) -> Sequence[str]:
 
 def _list_listener_namespaces(settings: Settings) -> Sequence[str]:
     return _merge_namespaces(list_watched_namespaces(settings), list_gateway_namespaces(settings))
+
+
+def _list_middleware_namespaces(settings: Settings) -> Sequence[str]:
+    return ("",) if settings.has_proxies else list_watched_namespaces(settings)
 
 
 def _has_gateways(settings: Settings) -> bool:
@@ -366,7 +377,12 @@ KINDS = (
         earlier_versions=("v1beta1",),
     ),
     _make_traefik_kind(
-        MIDDLEWARE, TRAEFIK, "middlewares", why="to see what Traefik puts in front of a route"
+        MIDDLEWARE,
+        TRAEFIK,
+        "middlewares",
+        why="to see what Traefik puts in front of a route",
+        namespaces=_list_middleware_namespaces,
+        wanted=_exposes_hosts,
     ),
     _make_traefik_kind(
         INGRESS_ROUTE,

@@ -169,7 +169,7 @@ def _with_optional_kinds(parsed: Snapshot, reader: ObjectReader) -> Snapshot:
     kinds = [kind for kind in KINDS if kind.name in reader.objects]
     if any(kind.source == HTTP_ROUTE for kind in kinds):
         parsed = gateway_api.with_gateway_objects(parsed, reader)
-    if any(kind.group == TRAEFIK for kind in kinds):
+    if any(kind.group == TRAEFIK and reader.objects[kind.name] for kind in kinds):
         parsed = traefik.with_traefik_objects(parsed, reader)
     return parsed
 

@@ -37,9 +37,9 @@ from pic.model.ingress import (
     ServiceBackend,
     ServicePort,
 )
-from pic.model.notices import Misplaced
 from pic.model.operators import Organization, Tunnel
 from pic.planning.sources.foreign import foreign_annotations as foreign
+from pic.planning.sources.foreign import signs
 from pic.planning.sources.foreign.balancers import SOURCE_RANGES
 from pic.snapshot.loose import get_map, get_maps, get_str
 from pic.snapshot.strict import parse_list, parse_map, parse_maps
@@ -332,9 +332,7 @@ def parse_port_source(body: Raw) -> Ingress:
     allowed = ",".join(map(as_str, as_list(ranges, SOURCE_RANGES)))
     return head(
         rules=PortRules(" ".join(entry.host for entry in entries if entry.host)),
-        foreign_protections=(Misplaced(SOURCE_RANGES),)
-        if foreign.make_stored_value(SOURCE_RANGES, allowed)
-        else (),
+        foreign_protections=signs.list_annotation_signs({SOURCE_RANGES: allowed}),
     )
 
 

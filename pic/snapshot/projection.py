@@ -28,6 +28,7 @@ lazy from pic.planning.hosts.proxies import traefik_rules
 
 type Projection = Callable[[object], object]
 ISTIO_TLS_MODE = "gateway.istio.io/tls-terminate-mode"
+TO_HTTPS = frozendict(regex="^http://", replacement="https://")
 _DEEPEST = 100
 _HASH = re.compile(r"sha256:[0-9a-f]{16}")
 # The API server fills these in, and a file must have the same hash as the live object.
@@ -456,6 +457,12 @@ def _keep_traefik_object(spec: Projection, **metadata: Projection) -> Projection
     return _keep_object({"apiVersion": _keep_scalar, "spec": spec}, **metadata)
 
 
+def _project_redirect(value: object) -> object:
+    """Keep only whether a redirect leads nothing but plain HTTP to HTTPS."""
+    is_upgrade = all(get_str(value, key).startswith(start) for key, start in TO_HTTPS.items())
+    return dict(TO_HTTPS) if is_upgrade else bool(value)
+
+
 _NAMES = _keep_list(_keep_fields("namespace", "name"))
 _TRAEFIK_BACKEND = _keep_map({**_REFERENCE, "middlewares": _NAMES})
 _BALANCED = _keep_map({"services": _keep_list(_TRAEFIK_BACKEND)})
@@ -465,6 +472,9 @@ _MIDDLEWARE = _keep_open_map(
         # Only approvals need a hash, and it would let a reader test guesses at a secret header.
         **dict.fromkeys((*kinds.HARMLESS_MIDDLEWARES, *kinds.MIDDLEWARE_LOGINS), bool),
         "chain": _keep_map({"middlewares": _NAMES}),
+        "headers": _keep_map({"customRequestHeaders": bool}),
+        "redirectScheme": _keep_fields("scheme"),
+        "redirectRegex": _project_redirect,
         "ipAllowList": _ALLOW_LIST,
         "ipWhiteList": _ALLOW_LIST,
         "plugin": _keep_all_keys(hash_value),

@@ -35,15 +35,46 @@ def with_meant_rules(written: Rules) -> Rules:
             rules = _insert_rule(replace(meant, is_added=True), rules, after=rule)
     if lacks_ipv6_ending(written):
         rules = (*rules, replace(DENY_IPV6, is_added=True))
+    if ends_by_denying_every_path(written):
+        missing = (rule for rule in (DENY_IPV4, DENY_IPV6) if rule not in rules)
+        rules = (*rules, *(replace(rule, is_added=True) for rule in missing))
     return rules
 
 
 def find_open_folders(rules: Rules) -> Iterator[tuple[AccessRule, AccessRule]]:
-    """Yield each `deny` or `pass` that leaves a part of its folder open, with the meant rule."""
+    """Yield each `deny` or `pass` that leaves open a part of what it names, with a meant rule."""
     for position, rule in enumerate(rules):
-        meant = _guess_folder_rule(rule)
-        if meant and meant not in rules and rule_proof.would_tighten(rules, position, meant):
-            yield rule, meant
+        if _make_files_rule(rule) in rules:
+            continue
+        for meant in _guess_meant_rules(rule):
+            if meant not in rules and rule_proof.would_tighten(rules, position, meant):
+                yield rule, meant
+
+
+def find_twofold_rules(written: Rules) -> Iterator[tuple[AccessRule, AccessRule, AccessRule]]:
+    """Yield each rule that ends in `.*`, with its two readings: a folder, and files.
+
+    A list that has one of the two readings too has said what it means.
+    """
+    for position, rule in enumerate(written):
+        if files := _make_files_rule(rule):
+            folder = replace(rule, value=f"{rule.value[:-2].removesuffix('/')}/*", spelling=())
+            is_settled = files in written or folder in written
+            if not is_settled and rule_proof.would_tighten(written, position, folder):
+                yield rule, folder, files
+
+
+def _make_files_rule(rule: AccessRule) -> AccessRule | None:
+    """Return `deny path /config.*/*` for `deny path /config.*`; None for another ending."""
+    if not (_may_be_completed(rule) and rule.value.endswith(".*")) or rule.value.endswith("*.*"):
+        return None
+    return AccessRule(rule.action, "path", f"{rule.value}/*")
+
+
+def ends_by_denying_every_path(rules: Rules) -> bool:
+    """Say whether a list ends with `deny path /*`, which Pangolin skips for a very long path."""
+    is_reached = bool(rules) and select_reachable_rules(rules) == rules
+    return is_reached and rules[-1].action == DENY and rules[-1].is_total
 
 
 def lacks_ipv6_ending(rules: Rules) -> bool:
@@ -57,6 +88,17 @@ def lacks_ipv6_ending(rules: Rules) -> bool:
 def has_separator(rule: AccessRule) -> bool:
     """Say whether the path of a rule looks like several paths."""
     return rule.match == "path" and bool(SEPARATOR.search(rule.value))
+
+
+def split_paths(rule: AccessRule) -> list[AccessRule]:
+    """Return a rule for each path between separators; none if they are meant as one path."""
+    parts = filter(None, SEPARATOR.split(rule.value))
+    paths = (part.removeprefix("/'").rstrip(",;'") for part in parts)
+    meant = [AccessRule(rule.action, rule.match, path) for path in paths]
+    # `/*;/*` and `/..;/admin` are meant as one path, and a part of them may match every request.
+    if len(meant) > 1 and any(part.is_total or part.is_ambiguous for part in meant):
+        return []
+    return list(dict.fromkeys(meant))
 
 
 def _insert_rule(meant: AccessRule, rules: Rules, after: AccessRule) -> Rules:
@@ -83,17 +125,32 @@ def _must_stay_above(rules: Rules, position: int, meant: AccessRule) -> bool:
     )
 
 
-def _guess_folder_rule(rule: AccessRule) -> AccessRule | None:
-    """Return `deny path /admin/*`, or such a `pass`, for a rule that only looks like it."""
-    if rule.action == ALLOW or rule.match != "path" or rule.value.endswith("/*"):
-        return None
-    if rule.depends_on_version or has_separator(rule):
-        return None  # The guess would have the same flaw.
+def _may_be_completed(rule: AccessRule) -> bool:
+    # A guess from a path with an escape would have the same flaw.
+    return rule.action != ALLOW and rule.match == "path" and not rule.depends_on_version
+
+
+def _guess_meant_rules(rule: AccessRule) -> list[AccessRule]:
+    """Return the rules that a `deny` or a `pass` only looks like."""
+    if not _may_be_completed(rule):
+        return []
+    if not has_separator(rule):
+        return _guess_folder_rules(rule)
+    parts = split_paths(rule)
+    if len(parts) < 2:
+        return []
+    return [*parts, *(meant for part in parts for meant in _guess_folder_rules(part))]
+
+
+def _guess_folder_rules(rule: AccessRule) -> list[AccessRule]:
+    """Return `deny path /admin/*` and `deny path /admin*/*` for `deny path /admin*`."""
     folder = OPEN_END.sub("", rule.value)
-    # Without a folder, the rule is like `/.*`, which rightly refuses hidden files.
-    if folder == rule.value or not folder.strip("/*"):
-        return None
+    # Without a folder, the rule is like `/.*`, which may rightly refuse hidden files.
+    if rule.value.endswith("/*") or folder == rule.value or not folder.strip("/*"):
+        return []
     # `/wp-*` stands for several folders, none of which is called `/wp-`.
-    if folder.endswith(("-", "_")):
-        folder += "*"
-    return AccessRule(rule.action, "path", f"{folder.removesuffix('/')}/*")
+    is_start = folder.endswith(("-", "_"))
+    folders = [] if is_start else [folder.removesuffix("/")]
+    if is_start or rule.value.rstrip("*") == folder:
+        folders.append(f"{folder}*")
+    return [AccessRule(rule.action, "path", f"{each}/*") for each in folders]

@@ -8,6 +8,7 @@ can be updated at any time, so a statement about a rule has to be true under bot
 import re
 from collections.abc import Sequence
 from fnmatch import fnmatchcase
+from itertools import zip_longest
 from urllib.parse import unquote
 
 # A segment of one or two dots, which may be encoded, or an encoded slash, star or percent sign.
@@ -35,6 +36,33 @@ def includes(outer: str, inner: str) -> bool:
         return False
     readings = (_split_path, resolve_path)
     return all(_includes_segments(read(outer), read(inner)) for read in readings)
+
+
+def are_apart(one: str, other: str) -> bool:
+    """Say whether surely no request fits both paths, even at a backend that ignores case."""
+    if is_ambiguous(one) or is_ambiguous(other):
+        return False
+    for first, second in zip_longest(resolve_path(one.lower()), resolve_path(other.lower())):
+        if "*" in (first, second):
+            return False
+        if first is None or second is None or _are_segments_apart(first, second):
+            return True
+    return False
+
+
+def _are_segments_apart(one: str, other: str) -> bool:
+    (start, is_open), (other_start, is_other_open) = map(_split_at_wildcard, (one, other))
+    return not (
+        start == other_start
+        or (is_open and other_start.startswith(start))
+        or (is_other_open and start.startswith(other_start))
+    )
+
+
+def _split_at_wildcard(segment: str) -> tuple[str, bool]:
+    """Return the text before a segment's first wildcard, and whether it has one."""
+    start = re.split(r"[*?]", segment, maxsplit=1)[0]
+    return start, start != segment
 
 
 def resolve_path(path: str) -> list[str]:

@@ -11,11 +11,14 @@ from typing import NamedTuple
 from pic.core import wording
 from pic.model import names
 from pic.model.ingress import Ingress, IngressPath, PathType
-from pic.model.notices import Reason
+from pic.model.notices import Misplaced, Reason, Ref
+from pic.model.signs import Sign
 from pic.model.snapshot import Snapshot
 from pic.planning.hosts.gateway import route_options
 from pic.planning.hosts.gateway.attachment import Parents
 from pic.planning.hosts.public_ports import ports
+from pic.planning.hosts.signs import of_routes
+from pic.planning.hosts.signs.texts import FOR_PORTS
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.foreign import backends, foreign_annotations, lost_annotations, peers
@@ -75,7 +78,7 @@ class Migration:
         """
         is_port = self.kind == names.SERVICE and bool(self.hosts)
         if is_port and found.effect is AnnotationEffect.PROTECTS:
-            return lost_annotations.FOR_PORTS
+            return FOR_PORTS
         return found.row.plain_advice
 
 
@@ -232,11 +235,9 @@ class _Mover:
 
         Protections are not among them. Each key is rewritten so that it also names its Service.
         """
-        for place in dict.fromkeys(
-            backends.find_backend_protections(source, self._service_annotations)
-        ):
-            if place.on:  # the Service that has the annotation
-                found = self._service_annotations[place.on.namespace, place.on.name][place.key]
+        for service in backends.index_backend_places(source):
+            for key, found in self._service_annotations.get(service, {}).items():
+                place = Misplaced(key, Ref(names.SERVICE, *service))
                 yield replace(found, row=replace(found.row, key=str(place)))
 
     def parse_source(self, source: Ingress) -> _ParsedSource:
@@ -251,7 +252,10 @@ class _Mover:
         return min(
             self._parse_at_each_listener(source),
             # Riskiest first: another controller's protection is lost, then everyone gets in.
-            key=lambda parsed: (not parsed.options.foreign_protection, parsed.options.restricts),
+            key=lambda parsed: (
+                not _list_unanswered_signs(parsed.options),
+                parsed.options.restricts,
+            ),
             default=without_gateway,
         )
 
@@ -273,9 +277,11 @@ class _Mover:
             options = route_options.merge_route_options(route, defaults, inherited, self._settings)
             # With this value in `pic:gateways`, requests bypass the Gateway and its filters.
             if listener.entry.target is GatewayDestination.ROUTES:
-                options = route_options.with_gateway_protections(
-                    options, source, [listener], self._settings
+                bypassed = (
+                    *of_routes.list_rule_signs(route.route),
+                    *of_routes.list_gateway_signs(route, route.route, {"": [listener]}),
                 )
+                options = replace(options, signs=(*options.signs, *bypassed))
             yield _ParsedSource(source, options)
 
     def build_migration(
@@ -331,7 +337,8 @@ class _Mover:
         """
         source, options = parsed
         # Any protection of the other controller is replaced by pic's own annotations.
-        if not lost_annotations.find_lost_protections(source, options, found):
+        signs = (Sign(each.key) for each in found if each.effect is AnnotationEffect.PROTECTS)
+        if not lost_annotations.select_unanswered_signs(signs, options):
             return "an annotation of pic decides who may open the hosts"
         # pic exposes nothing new if the source is disabled, or has an unreadable value (`is_kept`).
         if options.enabled is Switch.OFF or options.is_kept:
@@ -356,7 +363,15 @@ def _list_further_protections(
     These are the protections that a route has at its Gateway.
     """
     known = {annotation.key for annotation in found}
-    return [key for key in map(str, options.foreign_protection) if key not in known]
+    return [
+        sign.name
+        for sign in _list_unanswered_signs(options)
+        if str(Misplaced(sign.key, sign.on)) not in known
+    ]
+
+
+def _list_unanswered_signs(options: IngressOptions) -> list[Sign]:
+    return lost_annotations.select_unanswered_signs(dict.fromkeys(options.signs), options)
 
 
 def _make_gateway_protection(key: str) -> ForeignAnnotation:

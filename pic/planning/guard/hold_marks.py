@@ -72,7 +72,7 @@ def compute_next_marks(
     """
     marks: set[EntryMark] = set()
     if entry and (declared is None or declared.kept):
-        marks = set(entry.marks) - {FlagMark.INFERRED, *IMPOSED_MARKS}
+        marks = set(entry.marks) - {FlagMark.INFERRED, FlagMark.SIGN_BLOCK, *IMPOSED_MARKS}
     for change in held:
         mark = _make_limit_mark(change.verdict, request.settings)
         if mark and _leaves_mark(change):

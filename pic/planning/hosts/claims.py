@@ -116,7 +116,7 @@ class Claim(HostOrPort):
         by_wildcard: The source is a wildcard route. It only protects the host of another route.
         has_all_paths: Whether `paths` are all that the source asks for at the host. A route that
             the spec of its Gateway refuses asks for none.
-        waits_closed: Whether its paths are closed, because only another controller protects them.
+        guarded: The warning for each path of its host that waits for a sign, by the path's key.
     """
 
     host: str
@@ -134,7 +134,7 @@ class Claim(HostOrPort):
     basis: DomainBasis | None = None
     by_wildcard: bool = False
     has_all_paths: bool = False
-    waits_closed: bool = False
+    guarded: Mapping[str, Problem] = frozendict()
 
     def make_waiting_problem(self, problem: Problem) -> Problem:
         """Return the error of the other claims on a host, while this one has `problem`."""
@@ -272,7 +272,7 @@ class ClaimedHost(HostOrPort):
             or options.health
             or options.rewrite
             or options.credential_unreadable
-            or options.foreign_protection
+            or options.signs
             for options in self.options
         )
 
@@ -325,6 +325,7 @@ class MergedHost:
         is_behind_proxy: Whether the host leads to an ingress controller or a Gateway.
         protection_request: Who asks to keep strangers out; None if the host may be public.
         list_block: The warning that `resource` is blocked for an address list of its proxy.
+        excused_signs: As in `HostEntry`.
     """
 
     claimed: ClaimedHost
@@ -334,6 +335,7 @@ class MergedHost:
     is_behind_proxy: bool = False
     protection_request: ProtectionRequest | None = None
     list_block: Notice | None = None
+    excused_signs: tuple[str, ...] = ()
 
     def with_obstacle(self, problem: Problem, resource: Resource | None) -> MergedHost:
         """Return the host with one more obstacle, and with the resource that it gets instead."""

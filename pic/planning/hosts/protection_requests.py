@@ -23,6 +23,7 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
+lazy from pic.planning.hosts import rule_doubts
 
 # A more telling cause takes its place if the host has one, such as a missing Secret.
 UNDEPLOYABLE = Cause(
@@ -109,6 +110,22 @@ def make_only_allowing_cause(rules: Rules) -> Cause:
     )
 
 
+def _make_missing_ending_cause(rules: Rules) -> Cause:
+    cause = make_only_allowing_cause(rules)
+    if all(rule.action == ALLOW for rule in rules):
+        return cause
+    return replace(cause, text="the rules allow some visitors, and do not refuse the others")
+
+
+def _find_missed_denial(policy: AccessPolicy) -> Cause | None:
+    if not policy.rules:
+        return None
+    missed = rule_doubts.find_missed_denials(
+        policy.rules, has_login=policy.has_login, decodes_paths=True
+    )
+    return next((replace(cause, reason=Reason.RULE_DOUBTFUL) for cause in missed), None)
+
+
 def with_unsure_signs(merged: MergedHost, inventory: Inventory, notices: NoticeLog) -> MergedHost:
     """Return a host with the unsure signs of its sources, or refused if it is new and public."""
     claimed = merged.claimed
@@ -118,6 +135,12 @@ def with_unsure_signs(merged: MergedHost, inventory: Inventory, notices: NoticeL
         signs += unclear_protection.find_unsure_signs(claim.ingress, is_new=is_new)
         if _only_allows(rules := claim.options.access.rules or ()):
             signs.append(_make_allow_list_cause(claim.ingress, rules))
+        elif rules and rule_doubts.lacks_ending(rules):
+            signs.append(
+                _make_missing_ending_cause(rules).with_source(claim.ingress.annotated_title)
+            )
+    if is_new and merged.resource and (missed := _find_missed_denial(merged.resource.policy)):
+        return _refuse_host(merged, missed, notices)
     if not signs:
         return merged
     if is_new and merged.resource and measure_coverage(merged.resource.policy) is Coverage.NONE:

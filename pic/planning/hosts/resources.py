@@ -6,6 +6,7 @@ ask `rules` about the differences between targets.
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import fields, replace
+from functools import cache
 
 from pic.model import names
 from pic.model.notices import Reason, Stop
@@ -31,6 +32,7 @@ from pic.planning.sources import deletions
 from pic.planning.sources.keys import REQUIRE_LOGIN
 lazy from pic.planning.hosts.controllers import services
 lazy from pic.planning.hosts.proxies.exposure import ProxyExposure
+lazy from pic.planning.hosts.proxies.middlewares import Middlewares
 lazy from pic.planning.hosts.public_ports import ports
 
 
@@ -58,6 +60,7 @@ def build_desired_state(
         crd=describe_crd(on_cluster=bool(snapshot.cluster_id)),
         narrower=Narrower(request, rules, claims),
         snapshot=snapshot,
+        middlewares=cache(lambda: Middlewares(snapshot.middlewares)),
         sees_dashboard=request.knows_logins and snapshot.published is not None,
     )
     hosts = list(_merge_hosts(claims, request, merger))
@@ -246,6 +249,9 @@ def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
             claimed.host: merge_causes(_list_invalid_sso(claimed))
             for claimed in claimed_hosts
             if any(options.invalid_sso for options in claimed.options)
+        },
+        excused_signs={
+            merged.claimed.host: merged.excused_signs for merged in hosts if merged.resource
         },
         requested_access={
             merged.claimed.live.key: merged.requested

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from pic.core.text import format_first_names
 from pic.model.access_control import meant_rules, rule_paths, rule_proof
-from pic.model.access_control.access import DENY, AccessRule
+from pic.model.access_control.access import ALLOW, DENY, AccessRule
 from pic.model.access_control.policy import (
     DENY_EVERY_ADDRESS,
     is_exhaustive,
@@ -75,6 +75,29 @@ def find_missed_denials(rules: Rules, *, has_login: bool, decodes_paths: bool) -
         yield Cause("", f"{rule} {text}", fix, facts=(str(rule),))
 
 
+def find_twofold_rules(rules: Rules) -> Iterator[Cause]:
+    """Yield a cause for each rule that ends in `.*`, and so has two readings."""
+    written = meant_rules.select_written_rules(rules)
+    for rule, folder, files in meant_rules.find_twofold_rules(written):
+        stem = rule.value.removesuffix("*")
+        fix = f"Write {folder} for the folder, or {files} for the names that begin with {stem}"
+        yield Cause("", f"{rule} may mean a folder, or files", fix, facts=(str(rule),))
+
+
+def lacks_ending(rules: Rules) -> bool:
+    """Say whether a list allows some visitors, and no rule below keeps the others from anything."""
+    if is_exhaustive(rules):
+        return False
+    seeming = {rule for doubt in _find_seeming_endings(rules) for rule in doubt.rules}
+    meant = [rule for rule in rules if rule not in seeming]
+    return any(
+        rule.action == ALLOW
+        and (rule.names_visitors or rule.names_origin or bool(seeming))
+        and all(later.action != DENY for later in meant[position:])
+        for position, rule in enumerate(meant)
+    )
+
+
 def _is_refused_anyway(rule: AccessRule, denials: Iterable[AccessRule]) -> bool:
     return any(rule_proof.includes(denial, rule) for denial in denials)
 
@@ -113,22 +136,30 @@ def find_unreliable_rules(rules: Rules, *, has_login: bool) -> Iterator[RuleDoub
 
 
 def _find_seeming_folders(rules: Rules) -> Iterator[RuleDoubt]:
-    """Yield a doubt for each `deny` or `pass` that leaves open a part of the folder it names."""
+    """Yield a doubt for each `deny` or `pass` that leaves open a part of what it names."""
+    meant_by_rule: dict[AccessRule, list[AccessRule]] = {}
     for rule, meant in meant_rules.find_open_folders(meant_rules.select_written_rules(rules)):
+        meant_by_rule.setdefault(rule, []).append(meant)
+    for rule, all_meant in meant_by_rule.items():
         effect = "refuse" if rule.action == DENY else "require the login for"
-        added = meant if meant in rules else None
+        added = [meant for meant in all_meant if meant in rules]
+        names = " and ".join(map(str, added or all_meant))
+        remedy = f"So pic adds {names}" if added else f"To {effect} those paths, add {names}"
         dot = ", and a dot is only a dot" if "." in rule.value else ""
-        remedy = f"So pic adds {meant}" if added else f"To {effect} those paths, add {meant}"
-        message = (
-            f"{rule} does not {effect} every path below {meant.value.removesuffix('/*')}, because"
-            f" a * within a segment ends at the next slash{dot}. {remedy}"
+        flaw = (
+            f"every path below {all_meant[0].value.removesuffix('/*')}, because a * within a"
+            f" segment ends at the next slash{dot}"
         )
-        yield RuleDoubt((rule,), message, added=added)
+        if meant_rules.has_separator(rule):
+            flaw = "any of its paths"
+        message = f"{rule} does not {effect} {flaw}. {remedy}"
+        yield RuleDoubt((rule,), message, added=next(iter(added), None))
 
 
 def _find_seeming_endings(rules: Rules) -> Iterator[RuleDoubt]:
     """Yield a doubt for each `deny` below some exceptions that only looks like "everyone else"."""
-    if any(rule.is_added and rule == meant_rules.DENY_IPV6 for rule in rules):
+    written = meant_rules.select_written_rules(rules)
+    if meant_rules.lacks_ipv6_ending(written) and meant_rules.DENY_IPV6 in rules:
         message = (
             f"{meant_rules.DENY_IPV4} refuses only visitors with IPv4, and not everyone else."
             f" So pic adds {meant_rules.DENY_IPV6}"
@@ -138,13 +169,12 @@ def _find_seeming_endings(rules: Rules) -> Iterator[RuleDoubt]:
         )
     if is_exhaustive(select_reachable_rules(rules)):
         return
-    rules = meant_rules.select_written_rules(rules)
-    for position, rule in enumerate(rules):
-        exceptions = [earlier for earlier in rules[:position] if earlier.action != DENY]
+    for position, rule in enumerate(written):
+        exceptions = [earlier for earlier in written[:position] if earlier.action != DENY]
         if rule.value == _HIDDEN_FILES:
             # Below `allow path /.well-known/*`, it rightly refuses the other hidden files.
             exceptions = [earlier for earlier in exceptions if not earlier.value.startswith("/.")]
-        if exceptions and (fitting := _describe_seeming_ending(rule, rules)):
+        if exceptions and (fitting := _describe_seeming_ending(rule, written)):
             message = (
                 f"{rule} refuses only {fitting}, and not everyone else. To refuse all other"
                 " visitors, end the rules with deny cidr 0.0.0.0/0 and deny cidr ::/0"
@@ -167,14 +197,11 @@ def _describe_seeming_ending(rule: AccessRule, rules: Rules) -> str:
 
 def _advise_separate_rules(rule: AccessRule) -> str:
     """Return the rules that a path with separators probably stands for, as advice."""
-    parts = filter(None, meant_rules.SEPARATOR.split(rule.value))
-    paths = (part.removeprefix("/'").rstrip(",;'") for part in parts)
-    meant = [AccessRule(rule.action, rule.match, path) for path in paths]
-    # `/*;/*` and `/..;/admin` are meant as one path, and a part of them may match every request.
-    if len(meant) > 1 and any(part.is_total or part.is_ambiguous for part in meant):
+    meant = meant_rules.split_paths(rule)
+    if not meant:
         return "If you mean several paths, give each a rule of its own"
-    advice = f"Unless you mean that, write {_format_list(dict.fromkeys(meant))} instead"
-    if len(set(meant)) > 1:
+    advice = f"Unless you mean that, write {_format_list(meant)} instead"
+    if len(meant) > 1:
         return f"{advice}. In a list with dashes, each rule needs a line of its own"
     return advice
 

@@ -40,6 +40,7 @@ _UNVERSIONED = (
     "rules_while_open",
     "displaced_rules",
     "cut_lists",
+    "excused_signs",
 )
 # Returns the fields of an entry whose change raises its serial.
 _CONTENT_GETTERS = {

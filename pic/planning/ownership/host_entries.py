@@ -103,6 +103,7 @@ class HostEntries:
             opened_behind_block=notes.opened_behind_block,
             displaced_rules=notes.displaced_rules,
             cut_lists=notes.cut_lists,
+            excused_signs=notes.excused_signs,
             opened_at="" if spec.policy.has_login else opened_at,
         )
         if registered and lives and lives[0].is_observed:

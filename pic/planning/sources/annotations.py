@@ -20,6 +20,7 @@ from pic.model.backends import ALLOWED_SCHEMES, SCHEME_ALIASES, HealthCheck, Rew
 from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
+from pic.model.signs import Sign
 from pic.model.troubles import Cause
 from pic.planning.sources import key_causes
 from pic.planning.sources.foreign import peers
@@ -121,8 +122,7 @@ class IngressOptions:
         is_kept: A value is unreadable, so the paths of the Ingress stay as they are.
         stops_host: That value stops the other sources of its hosts too.
         hosts_unknown: The unreadable value is one that decides the public hosts.
-        foreign_protection: Annotations of another controller that protect the hosts, unless one
-            of pic's annotations decides who gets in.
+        signs: The protections of other controllers, whether or not anything excuses them.
         unusable: The first value for which the hosts stay as they are; None if `is_kept` is false.
         mistakes: The cause of each such value.
         access: Who gets in. A credential (password, PIN or basic auth) names its Secret.
@@ -155,7 +155,7 @@ class IngressOptions:
     is_kept: bool = False
     stops_host: bool = False
     hosts_unknown: bool = False
-    foreign_protection: tuple[Misplaced, ...] = ()
+    signs: tuple[Sign, ...] = ()
     access: Access = NO_ACCESS
     health: HealthCheck | None = None
     rewrite: Rewrite | None = None

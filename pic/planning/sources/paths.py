@@ -368,6 +368,18 @@ def with_servable_paths(backends: Sequence[Backend]) -> list[Backend]:
     ]
 
 
+def add_servable_paths(servable: Sequence[Backend], added: Sequence[Backend]) -> list[Backend]:
+    """Return backends that Pangolin can serve, and some more in such a form."""
+    present = set(map(make_path_key, servable))
+    new = with_servable_paths([*servable, *added])[len(servable) :]
+    return [*servable, *dict.fromkeys(it for it in new if make_path_key(it) not in present)]
+
+
+def has_pattern(written: Iterable[IngressPath]) -> bool:
+    """Say whether one of some paths has a character of a pattern."""
+    return any(_PATTERN_CHARACTER.search(path.path) for path in written)
+
+
 def strip_added_groups(expression: str) -> str:
     """Return a path's regular expression without the groups that pic adds for the proxy.
 

@@ -271,7 +271,7 @@ def parse_options(
     in.
 
     Other controllers' annotations have no effect under pic. Those that protect are listed in
-    `foreign_protection`, and the rest share one remark.
+    `signs`, and the rest share one remark.
 
     Args:
         ingress: A source; a route has the defaults of its Gateway among its annotations.
@@ -291,22 +291,19 @@ def parse_options(
         )
     foreign = foreign_annotations.read(ingress.annotations)
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
-    lost_protections = (
-        () if ignoring else lost_annotations.find_lost_protections(ingress, options, foreign)
-    )
+    signs = () if ignoring else lost_annotations.list_signs(ingress)
     # The remark skips the lost protections on the source itself, which get a warning later. `on` is
     # set only for a protection on another object.
+    unanswered = lost_annotations.select_unanswered_signs(signs, options) if signs else ()
     problem = lost_annotations.make_no_effect_remark(
-        foreign,
-        [protection.key for protection in lost_protections if not protection.on],
-        ingress.annotations,
+        foreign, [sign.key for sign in unanswered if not sign.on], ingress.annotations
     )
     problems = (
         *options.problems,
         *([problem] if problem else []),
         *_check_misplaced_ports(ingress),
     )
-    return replace(options, foreign_protection=lost_protections, problems=problems)
+    return replace(options, signs=signs, problems=problems)
 
 
 def _check_misplaced_ports(source: Ingress) -> Iterator[Problem]:

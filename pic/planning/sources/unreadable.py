@@ -18,12 +18,14 @@ from pic.settings.kinds import (
     HTTP_ROUTE,
     INGRESS,
     LISTENER_SET,
+    MIDDLEWARE,
     POLICY,
     select_optional_kinds,
 )
 from pic.settings.parse import ForeignProtection, Settings
 
-_KINDS_WITHOUT_POLICIES = frozenset({GATEWAY, GATEWAY_CLASS, LISTENER_SET})
+# A source that names a Middleware gets a warning of its own if that is unread.
+_KINDS_WITHOUT_POLICIES = frozenset({GATEWAY, GATEWAY_CLASS, LISTENER_SET, MIDDLEWARE})
 
 
 def with_sources_only(snapshot: Snapshot, settings: Settings) -> Snapshot:

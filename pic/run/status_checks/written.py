@@ -9,7 +9,6 @@ from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.coverage import Coverage, measure_coverage
 from pic.model.access_control.policy import OPTIONAL, AccessPolicy, Part, make_declared_policy
 from pic.model.ingress import Ingress
-from pic.model.notices import Reason
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource, Resource
 from pic.model.troubles import Cause
@@ -21,6 +20,7 @@ from pic.planning.ownership.inventory import Inventory, make_live_form
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.ownership.unconfirmed_writes import find_unverified_credentials
+from pic.planning.sources import paths
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PASSING
 from pic.run.context import RunContext
@@ -43,6 +43,7 @@ class WrittenAccessReader:
         desired = context.log.desired
         self._desired_resources = {resource.host: resource for resource in desired.resources}
         self._requested_access = desired.requested_access
+        self._behind_proxy = desired.behind_proxy
         self.request = PlanRequest(
             context.snapshot, context.settings, context.config.label, self.memory
         )
@@ -129,14 +130,19 @@ class WrittenAccessReader:
         return written_access.find_unseen_annotations(entry, sources)
 
     def _list_unmet_signs(self, live: LiveResource) -> Sequence[Cause]:
-        """Return the signs of a protection that pic does not apply, if a host is public."""
+        """Return the signs of a protection that pic does not apply, where strangers get in."""
         requested = self._requested_access.get(live.key)
+        if requested is None:
+            return ()
         is_public = measure_coverage(live.policy) is Coverage.NONE
-        signs = requested.unsure_signs if requested and is_public else ()
+        signs = list(requested.unsure_signs if is_public else ())
         entry = self.memory.register.hosts.get(live.host)
-        if entry and entry.proxy:
-            # The proxy goes on applying its own protections while the host leads there.
-            return [sign for sign in signs if sign.reason is not Reason.FOREIGN_PROTECTION]
+        # The proxy goes on applying its own protections until the host has left it.
+        is_leaving = entry and entry.proxy and live.host not in self._behind_proxy
+        if requested.signed_paths and not is_leaving:
+            backends = live.spec.targets
+            serving = paths.index_serving_backends(backends) if live.routing.is_read else None
+            signs += (it.cause for it in requested.signed_paths if it.is_open(live.policy, serving))
         return signs
 
     def _list_missed_denials(self, asked: AccessPolicy, live: LiveResource) -> list[Cause]:
@@ -146,11 +152,12 @@ class WrittenAccessReader:
         # No answer of Pangolin says whether it decodes paths, but every version with `method` does.
         is_old = published is not None and "method" in published.missing_rule_kinds
         has_login = asked.has_login or live.policy.has_login
-        return list(
-            rule_doubts.find_missed_denials(
+        return [
+            *rule_doubts.find_missed_denials(
                 asked.rules, has_login=has_login, decodes_paths=not is_old
-            )
-        )
+            ),
+            *rule_doubts.find_twofold_rules(asked.rules),
+        ]
 
     def _needs_default_login(
         self, sources: Sequence[Ingress], live: LiveResource, entry: HostEntry

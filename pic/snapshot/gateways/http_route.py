@@ -26,10 +26,11 @@ from pic.model.ingress import (
     ServiceBackend,
 )
 from pic.model.notices import Reason
+from pic.model.proxies import ENVOY_ROUTE_FILTER
 from pic.settings.kinds import SERVICE
 from pic.snapshot import parse
 from pic.snapshot.gateways.gateway import format_condition, parse_parent_ref
-from pic.snapshot.loose import get_map, get_maps, get_referent_kind
+from pic.snapshot.loose import get_map, get_maps, get_referent_kind, get_str
 from pic.snapshot.proxies.route_rules import parse_proxy_rule
 from pic.snapshot.strict import parse_list, parse_map, parse_maps
 
@@ -83,7 +84,13 @@ def parse_route(body: Raw) -> Ingress:
         parse_proxy_rule(rule, namespace, title, redirects=_has_redirect(rule, hostnames))
         for rule in written
     )
-    parsed = HttpRoute(tuple(parents), tuple(rules), _parse_status(body, namespace), tuple(served))
+    parsed = HttpRoute(
+        tuple(parents),
+        tuple(rules),
+        _parse_status(body, namespace),
+        tuple(served),
+        affected_by=_parse_affecting_policies(body),
+    )
     return head(rules=tuple(map(Rule, hostnames)), route=parsed)
 
 
@@ -105,6 +112,24 @@ def _parse_status(body: Raw, namespace: str) -> tuple[Acceptance, ...] | None:
         for condition in parse_maps(entry, "conditions")
         if condition.get("type") == "Accepted"
     )
+
+
+def _parse_affecting_policies(body: Raw) -> tuple[str, ...]:
+    """Return the conditions by which a controller says that a policy applies to a route."""
+    holding = {
+        as_str(condition.get("type"))[:120]
+        for entry in get_maps(body, "status", "parents")
+        for condition in get_maps(entry, "conditions")
+        if as_str(condition.get("status")).lower() == "true"
+    }
+    return tuple(sorted(kind for kind in holding if kind.endswith("Affected")))
+
+
+def _is_sign(route_filter: Raw) -> bool:
+    """Say whether a filter is judged as the sign of a protection, and so is no mistake."""
+    named = tuple(get_str(route_filter, "extensionRef", key) for key in ("group", "kind"))
+    kind = route_filter.get("type")
+    return kind == "ExternalAuth" or (kind == "ExtensionRef" and named != ENVOY_ROUTE_FILTER)
 
 
 def _has_redirect(rule: Raw, hostnames: Sequence[str]) -> bool:
@@ -157,7 +182,8 @@ class _RuleReader:
     def read(self, body: Raw) -> RouteRule:
         self.record_unknown_fields(body, _OF_RULE, self.where)
         for where, item in self.list_items(body, "filters"):
-            self.add_filter(item, where)
+            if not _is_sign(item):
+                self.add_filter(item, where)
         backends = self.parse_backends(body)
         matches = self.list_items(body, "matches") or [(self.where, {})]
         return RouteRule(
@@ -227,8 +253,10 @@ class _RuleReader:
         return list(weights)
 
     def parse_backend(self, body: Raw, where: str) -> ServiceBackend:
-        self.record_unknown_fields(body, _OF_BACKEND, where)
-        kinds = {as_str(each.get("type")) for each in get_maps(body, "filters")}
+        filters = list(get_maps(body, "filters"))
+        kinds = {as_str(each.get("type")) for each in filters if not _is_sign(each)}
+        known = _OF_BACKEND | {"filters"} if filters and not kinds else _OF_BACKEND
+        self.record_unknown_fields(body, known, where)
         self.may_guard |= not kinds <= _PASSING_FILTERS
         if (kind := get_referent_kind(body, SERVICE, group="")) != SERVICE:
             self.unsupported.append(f"{where}.kind ({kind[:80]})")

@@ -66,7 +66,7 @@ def _parse_authorization(body: Raw, title: str) -> Iterator[Filter]:
         ranges = (
             coarsen_ranges(as_str(cidr) for listed in lists for cidr in listed) if is_whole else ()
         )
-        yield Filter(FilterKind.ADDRESS_LIST, title, ranges=ranges)
+        yield Filter(FilterKind.ADDRESS_LIST, title, ranges=ranges, is_partial=not is_whole)
         if allowing == rules:
             return
     if allowing and denies and all(map(_asks_for_identity, rules)):

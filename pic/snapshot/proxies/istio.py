@@ -32,7 +32,10 @@ def parse_authorization_policy(spec: Raw, title: str) -> Iterator[Filter]:
         yield Filter(FilterKind.UNKNOWN, title, "has rules for some hosts")
     elif any(lists):
         ranges = coarsen_ranges(cidr for listed in lists for cidr in listed) if all(lists) else ()
-        yield Filter(FilterKind.ADDRESS_LIST, title, ranges=ranges)
+        # Only ALLOW refuses the requests that no rule is about.
+        is_narrowed = action != "ALLOW" and all(rule.get("to") for rule in rules)
+        is_partial = is_narrowed or not all(lists)
+        yield Filter(FilterKind.ADDRESS_LIST, title, ranges=ranges, is_partial=is_partial)
     elif action == "CUSTOM" and has_catch_all:
         yield Filter(FilterKind.EXTERNAL_CHECK, title)
     elif rules and all(_asks_for_token(rule, action) for rule in rules):

@@ -146,7 +146,9 @@ class Policies:
             unknown = Filter(FilterKind.UNKNOWN, title, f"cannot be read ({error})")
             self._attach_filters([unknown], named, body)
             raise
-        if not found and kind == kinds.POLICY and not get_str(body, "spec", "mergeType"):
+        if get_str(body, "spec", "mergeType"):
+            found = [replace(proxy_filter, merges=True) for proxy_filter in found]
+        elif not found and kind in kinds.REPLACING_POLICIES:
             # It replaces the policy of the Gateway, whose login then does not apply.
             found = [Filter(FilterKind.HARMLESS, title)]
             named = [
@@ -212,12 +214,18 @@ class Policies:
                 for namespace in ("", head.namespace):
                     found += self._find_attached_filters(_POD, namespace, "", labels)
         secure = [listener.name for listener in parent.listeners if listener.protocol == "HTTPS"]
+        with_own_policy = {
+            proxy_filter.section
+            for proxy_filter in found
+            if proxy_filter.name.startswith(kinds.CLIENT_POLICY)
+        }
         for proxy_filter in found:
             if proxy_filter.detail == CERTIFICATE:
                 yield from (
                     replace(proxy_filter, section=name)
                     for name in secure
-                    if proxy_filter.section in ("", name)
+                    if proxy_filter.section == name
+                    or not (proxy_filter.section or name in with_own_policy)
                 )
             else:
                 yield proxy_filter

@@ -5,6 +5,7 @@ A rule that cannot be parsed gets an unknown filter, so it affects only the host
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
+from itertools import starmap
 
 from pic.core.json_values import MalformedError, Raw, as_int, as_map, as_str
 from pic.model.ingress import Middleware
@@ -13,11 +14,18 @@ from pic.model.snapshot import Snapshot
 from pic.planning.dns import requests
 from pic.planning.sources.annotations import LEGACY_CLASS, NAMES, PREFIX
 from pic.planning.sources.unused import list_host_keys
-from pic.settings.kinds import INGRESS_ROUTE, MIDDLEWARE, SERVICE, TRAEFIK, TRAEFIK_SERVICE
+from pic.settings.kinds import (
+    INGRESS_ROUTE,
+    MIDDLEWARE,
+    REWRITING_MIDDLEWARES,
+    SERVICE,
+    TRAEFIK,
+    TRAEFIK_SERVICE,
+)
 from pic.snapshot.loose import get_map, get_maps, get_name, get_str
 from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.parse import parse_identity
-from pic.snapshot.projection import hash_value, project_object
+from pic.snapshot.projection import TO_HTTPS, hash_value, project_object
 from pic.snapshot.strict import parse_list, parse_map, parse_maps
 
 _ALLOW_LISTS = ("ipAllowList", "ipWhiteList")
@@ -62,6 +70,7 @@ def parse_middleware(body: Raw) -> Middleware:
         listed = get_map(spec, key).get("sourceRange")
         if isinstance(listed, list):
             ranges += coarsen_ranges(map(as_str, listed))
+    projected = get_map(project_object(MIDDLEWARE, body), "spec")
     return Middleware(
         namespace,
         name,
@@ -69,8 +78,23 @@ def parse_middleware(body: Raw) -> Middleware:
         chain=tuple(chain),
         ranges=tuple(ranges),
         plugins=tuple(sorted(get_map(spec, "plugin"))),
-        spec_hash=hash_value(project_object(MIDDLEWARE, body).get("spec")),
+        spec_hash=hash_value(projected),
+        changes_requests=any(starmap(_changes_requests, projected.items())),
     )
+
+
+def _changes_requests(kind: str, settings: object) -> bool:
+    """Say whether a Middleware changes where a request goes, or what the backend learns from it."""
+    match kind:
+        case "headers":
+            # An older snapshot file says only that there are headers.
+            return settings is True or bool(get_map(settings).get("customRequestHeaders"))
+        case "redirectScheme":
+            return get_str(settings, "scheme") != "https"
+        case "redirectRegex":
+            return settings != TO_HTTPS
+        case _:
+            return kind in REWRITING_MIDDLEWARES
 
 
 def parse_ingress_route(body: Raw) -> IngressRoute:

@@ -23,13 +23,13 @@ from pic.planning.guard.auto_approval.objections import (
     SeemingRestriction,
     UnappliedProtection,
 )
+from pic.planning.hosts.signs import of_routes
 from pic.planning.sources import annotations
-from pic.planning.sources.foreign import foreign_annotations, lost_annotations
+from pic.planning.sources.foreign import lost_annotations, signs
+from pic.planning.sources.foreign.table import Topic
 
 if TYPE_CHECKING:
     from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
-
-_MIDDLEWARE_KEYS = (foreign_annotations.MIDDLEWARES, foreign_annotations.SERVICE_MIDDLEWARES)
 
 
 def find_wish(
@@ -77,21 +77,17 @@ def _find_foreign_protections(
     source: Ingress, virtual_host: VirtualHost | None
 ) -> Iterator[Misplaced]:
     """Yield the annotations and policies of other tools that may be meant to keep visitors out."""
-    foreign = foreign_annotations.read(source.annotations)
-    # An implied protection has no annotation on the source itself. It is an annotation on a backend
-    # Service, or the default of another controller, such as Pomerium's login for every host.
-    every = (*foreign, *lost_annotations.find_implied_protections(source, foreign))
     # Behind Traefik, pic has read the Middlewares, and so knows if they only set headers.
     has_harmless_proxy = virtual_host is not None and not virtual_host.filters
-    for protection in lost_annotations.select_unreplaced_protections(
-        every, annotations.NO_OPTIONS, {}
-    ):
-        is_harmless = has_harmless_proxy and protection.key in _MIDDLEWARE_KEYS
-        if not is_harmless and lost_annotations.may_keep_strangers_out(protection):
-            yield protection
+    for sign in lost_annotations.list_signs(source):
+        # A host with only a deny list or a firewall is meant to be public.
+        is_of_public_host = signs.has_topic(sign, Topic.DENIED, Topic.FIREWALL)
+        if not (is_of_public_host or (has_harmless_proxy and sign.middleware)):
+            yield Misplaced(sign.key, sign.on)
     if virtual_host is None:
         # Pangolin sends requests straight to the Service, so the policies and filters of the
         # Gateway never apply.
         for proxy_filter in source.filters:
             if proxy_filter.kind is not FilterKind.HARMLESS:
                 yield Misplaced(proxy_filter.name)
+        yield from of_routes.list_rule_signs(source.route) if source.route else ()

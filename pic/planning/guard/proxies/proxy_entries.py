@@ -8,6 +8,7 @@ from pic.model.resources import Resource
 from pic.planning.guard.proxies import bypasses
 from pic.planning.guard.proxies.exposures import Exposures
 from pic.planning.guard.proxies.unapproved import ExposedItem, Unapproved, select_kept_tokens
+from pic.planning.guard.proxies.uncovered_backends import LoginPaths
 from pic.planning.guard.rules.cases import GuardRun
 from pic.planning.hosts import reached
 from pic.planning.hosts.proxies import strangers
@@ -70,12 +71,14 @@ def build_proxy_entry(
     # If the host is kept, or pic may not list some kinds, an earlier filter may still exist.
     keeps_filters = resource.kept or exposures.unlisted_kinds
     with_filters = bypasses.make_filter_entry(virtual_host, before if keeps_filters else None)
+    policy = exposures.compute_effective_policy(resource)
+    login_paths = LoginPaths(virtual_host, before, unapproved.owners)
     return replace(
         with_filters,
+        # Nobody reaches a blocked host, so a deleted login matters once the block ends.
+        login_paths=login_paths.format_for_register(replace(policy, blocked=False)),
         backends=_make_backend_hashes(run, resource, virtual_host, before),
-        public=tuple(sorted(public))
-        if strangers.can_enter(exposures.compute_effective_policy(resource))
-        else (),
+        public=tuple(sorted(public)) if strangers.can_enter(policy) else (),
         sources=tuple(sorted(sources)),
     )
 

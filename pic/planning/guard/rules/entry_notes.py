@@ -14,6 +14,7 @@ from pic.model.decisions import (
 )
 from pic.model.ingress import Ingress, Key
 from pic.model.marks import EntryMark, FlagMark
+from pic.model.notices import Reason
 from pic.model.resources import Resource
 from pic.model.stored_marks import sort_marks
 from pic.planning.guard import hold_marks, imposed_marks, kinds
@@ -60,6 +61,7 @@ class EntryNoter:
             has_unclear_requirement=name in desired.unclear_requirements,
             is_auto_opened=name in self._auto_opened,
             displaced_rules=displaced_rules,
+            excused_signs=self._choose_excused_signs(case, resource),
         )
         if not isinstance(fate, Declared):
             return make_notes()
@@ -72,6 +74,13 @@ class EntryNoter:
             cut_lists=waiting.cut_lists if waiting else NO_NOTES.cut_lists,
         )
 
+    def _choose_excused_signs(self, case: HostCase, resource: Resource) -> tuple[str, ...]:
+        """Return the hashes from planning, unless the `sso: "false"` of a host is not deployed."""
+        entry = self._run.request.memory.register.hosts.get(case.name)
+        stored = entry.excused_signs if entry else ()
+        keeps_login = bool(case.held) and resource.spec.policy.has_login
+        return stored if keeps_login else self._run.desired.excused_signs.get(case.name, stored)
+
     def compute_marks(self, case: HostCase, fate: Fate) -> tuple[EntryMark, ...]:
         """Return the marks for the entry of one host."""
         request = self._run.request
@@ -81,6 +90,8 @@ class EntryNoter:
             *hold_marks.compute_next_marks(request, entry, case.held, declared, case.live_subject),
             *imposed_marks.compute_marks(case, fate),
         }
+        if declared and any(cause.reason is Reason.FOREIGN_PROTECTION for cause in case.causes):
+            marks.add(FlagMark.SIGN_BLOCK)
         if declared and request.settings.default_login:
             # An invalid `sso` has replaced the opt-out, whose deletion still brings the login.
             had_opt_out = FlagMark.IMPOSED_LOGIN in marks and entry and logins.has_opted_out(entry)

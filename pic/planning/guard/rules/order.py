@@ -10,6 +10,7 @@ from pic.model.decisions import Fate
 from pic.planning.guard.rules import (
     departures,
     holds,
+    signed_paths,
     target_facts,
     temporary_blocks,
     waiting_hosts,
@@ -39,6 +40,7 @@ def decide_fate(
     fate = temporary_blocks.block_unfinished_move(case, fate)
     fate = temporary_blocks.keep_login_requirement(case, fate)
     fate = temporary_blocks.block_if_unprotected(case, fate)
+    fate = signed_paths.close_signed_paths(case, fate)
     fate = temporary_blocks.block_if_too_wide(case, fate, too_wide_because)
     fate = temporary_blocks.block_for_invalid_value(case, fate)
     if proxies:

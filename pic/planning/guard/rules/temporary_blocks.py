@@ -5,7 +5,7 @@ not exist yet. pic then blocks the host in Pangolin, or does not publish it if i
 register stores the access that the host would have without the block. So the block ends with its
 cause, and lifting it needs no approval, unlike a lasting block from `block-access`.
 
-The first three functions make a block. Each other public function is a rule that `order` calls.
+The first three functions make a block. The rules that `order` calls follow.
 """
 
 from collections.abc import Sequence
@@ -215,7 +215,7 @@ def _block_without_protection(
     _report_mistakes(run, host, other_sources)
     if not (request or resource.kept or resource.requires_login):
         return fate
-    policy = _predict_unblocked_access(resource, host)
+    policy = predict_unblocked_access(resource, host)
     if request and _lacks_protection(policy, request):
         return _block_for_request(case, host, fate, planned, request)
     has_dropped_requirement = resource.requires_login and not (planned and planned.requires_login)
@@ -242,7 +242,7 @@ def _block_for_request(
     request: ProtectionRequest,
 ) -> Fate:
     """Block a host that lacks a protection. If that is only held, the hold's message says so."""
-    if planned and case.held and request.is_met_by(_predict_unblocked_access(planned, host)):
+    if planned and case.held and request.is_met_by(predict_unblocked_access(planned, host)):
         return block_for_now(case, fate, "Without this change everyone would get in")
     mistakes = case.run.desired.mistakes.get(host.id)
     cause = mistakes[0] if mistakes and request.cause == UNDEPLOYABLE else request.cause
@@ -323,7 +323,7 @@ def _has_lasting_block(
     return any(options.asks_for_block for _, options in other_sources)
 
 
-def _predict_unblocked_access(resource: Resource, host: HostSubject) -> AccessPolicy:
+def predict_unblocked_access(resource: Resource, host: HostSubject) -> AccessPolicy:
     """Return the policy that a host would have once its resource is written, without a block."""
     live = host.current
     policy = effective_access.compute_policy_after(resource, live)

@@ -125,7 +125,7 @@ class WaitingPaths:
     def _list_allowed_backends(self, written: WrittenPath) -> list[Backend]:
         """Return the backends that a waiting path names, and to which its requests may go on."""
         # A new path behind another controller's protection would count as live in the next run.
-        if written.claim.options.foreign_protection or written.path.may_be_guarded:
+        if written.path.may_be_guarded:
             return []
         return [backend for backend in written.named if self._may_serve(backend, written)]
 
@@ -169,7 +169,7 @@ def narrow_backends(
     routing = Routes("", resolver, NoticeLog(), live=live)
     routing.add_claims(readable)
     waiting = WaitingPaths(live, routing, snapshot)
-    backends = waiting.choose_backends(routing.written)
+    backends = routing.with_meant_closings(waiting.choose_backends(routing.written))
     if routing.has_unreadable_path or len(readable) < len(claims):
         backends += list_unwritten_backends(live, routing)
     unique = dict.fromkeys(backends)

@@ -33,6 +33,7 @@ from pic.planning.sources.foreign import foreign_annotations, lost_annotations
 from pic.planning.sources.foreign.lost_annotations import SCHEME_TOPICS
 from pic.planning.sources.foreign.table import Topic
 from pic.planning.sources.paths import PangolinMatch, PathSyntax
+lazy from pic.planning.sources import path_patterns
 
 _MOST_PATHS_NAMED = 3
 
@@ -60,17 +61,37 @@ class WrittenPath(NamedTuple):
     Attributes:
         closed: The backend that would close it.
         named: The backends that it names and that exist, even if it may not get them now.
+        is_pattern: Whether another controller reads more than its literal text into it.
     """
 
     path: IngressPath
     claim: Claim
     closed: Backend
     named: tuple[Backend, ...] = ()
+    is_pattern: bool = False
 
     @property
     def obstacle(self) -> Problem | None:
         """The mistake in its source's settings or in its rule, for which it waits."""
         return self.claim.path_error or self.path.obstacle
+
+    @property
+    def key(self) -> str:
+        """The key that it has in common with its live backends."""
+        return _make_key(self.closed)
+
+    @property
+    def closing(self) -> tuple[Backend, ...] | None:
+        """The backends that close all that it means; None if there are none for its pattern."""
+        if not self.is_pattern:
+            # No other path could get the requests of the root, so it needs no backend to be closed.
+            return (self.closed,) if self.closed.path else ()
+        meant = path_patterns.translate_pattern(self.path.path)
+        if meant is None:
+            return None
+        # A path such as `/a+b` may just as well be meant as text.
+        may_be_text = set("*(").isdisjoint(self.path.path)
+        return (_make_closed_backend(meant), *([self.closed] if may_be_text else []))
 
 
 @dataclass(slots=True)
@@ -83,6 +104,7 @@ class Routes:
         routes: The usable ones, in the order of the claims and their paths.
         broken: The paths that have a mistake, each with its problem.
         written: The paths that Pangolin can match, whether or not their backends are usable.
+        unserved: The paths that lose to an equal one, or whose condition leaves them to others.
         closed: Those without a usable backend, each with the reason of its mistake, if it has one.
         has_unreadable_path: Whether Pangolin cannot match a path, so that pic cannot close it.
         has_vague_path: Whether a source may hide more requests than pic can close.
@@ -96,6 +118,7 @@ class Routes:
     routes: list[Route] = field(default_factory=list)
     broken: list[tuple[Ingress, Problem]] = field(default_factory=list)
     written: list[WrittenPath] = field(default_factory=list)
+    unserved: list[WrittenPath] = field(default_factory=list)
     closed: list[tuple[WrittenPath, Reason | None]] = field(default_factory=list)
     has_unreadable_path: bool = False
     has_vague_path: bool = False
@@ -190,9 +213,13 @@ class Routes:
         if problem := _find_syntax_problem(syntax, path, self.host):
             self.notices.add(claim.ingress, problem)
         key = (match.match, match.path)
-        if path.is_conditional and (key in self._taken or self._is_left_to_others(match)):
+        this_path = _make_written_path(path, match, claim)
+        if key in self._taken or (path.is_conditional and self._is_left_to_others(this_path)):
+            self.unserved.append(this_path)
+            if not path.is_conditional:
+                self._report_repeated(path, match, claim, self._taken[key])
             # Its other requests have a backend. A canary loses nothing if all go there.
-            if path.backend is None or path.may_be_guarded:
+            elif path.backend is None or path.may_be_guarded:
                 message = (
                     f"{written} may keep some requests from the backend, but pic cannot close only"
                     " those. They reach the backend of a live host, and a new host is not exposed"
@@ -200,23 +227,29 @@ class Routes:
                 self.record_broken_path(claim.ingress, Reason.ROUTE_UNSUPPORTED, message)
                 self.has_vague_path = True
             return
-        if key in self._taken:
-            self._report_repeated(path, match, claim, self._taken[key])
-            return
         # A path is taken before its backend is looked at, so that a broken backend does not give
         # its path to another Ingress.
         self._taken[key] = claim.ingress
         self._add_routes(path, match, written, claim)
-        is_closed = bool(self.closed) and self.closed[-1][0] is self.written[-1]
-        # Another controller reads more than its literal text into such a path.
-        if is_closed and self.closed[-1][1] and syntax is PathSyntax.PATTERN:
+        if self.closed and self.closed[-1][0] is self.written[-1] and this_path.closing is None:
             self.has_vague_path = True
 
-    def _is_left_to_others(self, match: PangolinMatch) -> bool:
+    def _is_left_to_others(self, written: WrittenPath) -> bool:
         """Say whether the live host leaves a path to the backends of its other paths."""
-        (closed,) = paths.with_servable_paths([_make_closed_backend(match)])
-        key = paths.make_path_key(closed)
-        return bool(self.live) and all(paths.make_path_key(backend) != key for backend in self.live)
+        key = written.key
+        is_unknown = all(paths.make_path_key(backend) != key for backend in self.live)
+        return bool(self.live) and is_unknown and key not in written.claim.guarded
+
+    def with_meant_closings(self, backends: Sequence[Backend]) -> list[Backend]:
+        """Return a host's backends, in which a closed pattern closes what it means."""
+        meant = {path.key: path.closing or () for path, _ in self.closed if path.is_pattern}
+        if not meant:
+            return list(backends)
+        by_backend = [
+            meant.get(paths.make_path_key(it)) if it.is_closed else None for it in backends
+        ]
+        others = [it for it, closing in zip(backends, by_backend, strict=True) if closing is None]
+        return paths.add_servable_paths(others, [*chain(*filter(None, by_backend))])
 
     def _translate_path(self, path: IngressPath, claim: Claim) -> PangolinMatch:
         """Return how Pangolin should match requests against a path."""
@@ -268,8 +301,8 @@ class Routes:
         `where` names the path in messages. Only a rule of an HTTPRoute has several backends. If
         some of those are unusable, the others serve.
         """
-        this_path = WrittenPath(path, claim, _make_closed_backend(match))
-        is_ordered = claim.waits_closed or (claim.ingress.route and path.backend is None)
+        this_path = _make_written_path(path, match, claim)
+        is_ordered = claim.ingress.route and path.backend is None
         found: list[Route] = []
         mistakes: list[Problem] = []
         if not is_ordered:
@@ -399,6 +432,20 @@ def _make_route(
     return Route(planned, match, claim.ingress, where, origin, options.has_invalid_check)
 
 
+def _make_written_path(path: IngressPath, match: PangolinMatch, claim: Claim) -> WrittenPath:
+    """Return a path of a claim, with an obstacle if it waits for a sign."""
+    closed = _make_closed_backend(match)
+    if claim.guarded and (warning := claim.guarded.get(_make_key(closed))):
+        path = replace(path, obstacle=path.obstacle or warning, may_be_guarded=True)
+    # The paths of an HTTPRoute have no dialects of other controllers.
+    is_pattern = match.dialect is PathSyntax.PATTERN and not claim.ingress.route
+    return WrittenPath(path, claim, closed, is_pattern=is_pattern)
+
+
+def _make_key(closed: Backend) -> str:
+    return paths.make_path_key(paths.with_servable_paths([closed])[0])
+
+
 def _make_closed_backend(match: PangolinMatch) -> Backend:
     return Backend(*CLOSED_ADDRESS, "http", match.path, match.match, match.priority)
 
@@ -463,6 +510,7 @@ def build_backends(
         # Rewrite the paths into equivalent ones that Pangolin can match and tell apart.
         backends = paths.with_servable_paths([*backends, *staying])[: len(backends)]
         backends = _with_staying_backends(backends, staying) if staying else backends
+        backends = routes.with_meant_closings(backends)
     else:
         _report_collisions(routes)
     return tuple(sorted(backends, key=rank_backend))

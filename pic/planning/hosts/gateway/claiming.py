@@ -16,6 +16,7 @@ from pic.model import names
 from pic.model.gateways import is_granted
 from pic.model.ingress import HttpRoute, Ingress, IngressPath, Key, Owner, Rule
 from pic.model.notices import Ignored, Notice, Problem, Reason, Stop
+from pic.model.signs import Sign
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import RefusedClaim
 from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
@@ -33,13 +34,12 @@ from pic.planning.hosts.gateway.route_options import (
     merge_route_options,
     select_gateway_defaults,
     with_defaults,
-    with_gateway_protections,
 )
 from pic.planning.hosts.proxies import proxy_service
+from pic.planning.hosts.signs import of_routes
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
-from pic.planning.sources.foreign import lost_annotations
 from pic.planning.sources.selection import (
     DISABLED,
     SOLVER_LABEL,
@@ -94,7 +94,7 @@ class RouteClaims:
             for live in self._inventory.ours
             if live.labels.get(names.KIND_LABEL) == names.GATEWAY
         ]
-        self._unread_policy_error = direct.find_unread_policy_problem(snapshot)
+        self._unread_policies = of_routes.list_unread_policy_signs(snapshot)
         # For each Gateway: the annotations that its routes inherit, and the options they give.
         self._defaults: dict[Key | None, tuple[dict[str, str | None], IngressOptions]] = {
             source.key: (
@@ -197,7 +197,7 @@ class RouteClaims:
         self, selected: Selected, listener: AttachedListener, by_host: ByHost
     ) -> Iterator[Claim]:
         if listener.entry.target is GatewayDestination.ROUTES:
-            yield from map(self._with_unread_policy_error, self._claim_hosts(selected))
+            yield from self._claim_hosts(selected)
             return
         for host, attached in by_host.items():
             listeners = [attachment.listener for attachment in attached]
@@ -227,29 +227,6 @@ class RouteClaims:
                 if prepared.obstacle:
                     prepared = replace(prepared, obstacle=replace(prepared.obstacle, host=host))
                 yield prepared
-
-    def _with_unread_policy_error(self, claim: Claim) -> Claim:
-        """Return a claim, with an error if its new host may be protected in a way pic cannot see.
-
-        That is so if pic lacks the permission to list objects such as SecurityPolicies, and
-        `pic:foreignProtection` is `hold`. There is no new error if the host gets the default login,
-        if annotations decide who gets in, or if the host is live.
-        """
-        settings = self._settings
-        if (
-            self._unread_policy_error is None
-            or settings.foreign_protection is not ForeignProtection.HOLD
-        ):
-            return claim
-        if settings.default_login or lost_annotations.is_access_decided(
-            claim.options, claim.ingress.annotations
-        ):
-            return claim
-        if claim.error or self._inventory.get_own_objects(claim.host):
-            return claim
-        problem = replace(self._unread_policy_error, host=claim.host)
-        self._notices.add(claim.ingress, problem)
-        return replace(claim, error=problem)
 
     def _claim_wildcard_hosts(
         self, route: _Route, gateways: Mapping[str, Owner]
@@ -307,10 +284,8 @@ class RouteClaims:
             options = direct.complete_route_options(
                 options, source, route.spec, gateway_settings, self._snapshot.schema
             )
-            listeners = (
-                attachment.listener for attached in by_host.values() for attachment in attached
-            )
-            options = with_gateway_protections(options, source, listeners, self._settings)
+            signs = (*options.signs, *self._list_bypassed_signs(route, by_host))
+            options = replace(options, signs=signs) if signs else options
         return Selected(
             source,
             options,
@@ -322,6 +297,14 @@ class RouteClaims:
             errors=errors,
             inherited=inherited,
         )
+
+    def _list_bypassed_signs(self, route: _Route, by_host: ByHost) -> Iterator[Sign]:
+        """Yield the protections of a route and its Gateway that Pangolin's requests do not pass."""
+        yield from of_routes.list_rule_signs(route.spec)
+        if self._settings.foreign_protection is not ForeignProtection.IGNORE:
+            listeners = {host: [each.listener for each in by_host[host]] for host in by_host}
+            yield from of_routes.list_gateway_signs(route.source, route.spec, listeners)
+            yield from self._unread_policies
 
     def _inherit_gateway_defaults(
         self, route: Ingress, gateway: Key | None

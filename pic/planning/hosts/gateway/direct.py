@@ -9,7 +9,6 @@ from pic.core.text import format_first_names
 from pic.model.access_control.access import NO_ACCESS
 from pic.model.gateways import is_granted
 from pic.model.ingress import (
-    UNLISTED,
     HttpRoute,
     Ingress,
     IngressPath,
@@ -20,21 +19,10 @@ from pic.model.ingress import (
 from pic.model.notices import Problem, Reason
 from pic.model.operators import Schema
 from pic.model.snapshot import Snapshot
-from pic.planning.sources.annotations import PREFIX, IngressOptions
-from pic.settings import kinds
+from pic.planning.sources.annotations import IngressOptions
 from pic.settings.proxy_entries import GatewayEntry
 
 _MOST_FIELDS = 3
-_PROTECTING_POLICY_KINDS = {
-    kinds.POLICY,
-    kinds.CLIENT_POLICY,
-    kinds.EXTENSION_POLICY,
-    kinds.PATCH_POLICY,
-    kinds.ISTIO_POLICY,
-    kinds.TLS_POLICY,
-}
-
-
 _VARIABLE = re.compile(
     r"""%\w+\([^()]*\)(?::\d+)?%  # Envoy: %REQ(x-id)%
     | %(?![A-F]{2}[A-Z0-9]*%)[A-Z]{3}[A-Z0-9_]*%  # Envoy: %HOSTNAME%, but not the URL %C3%BCBER%20
@@ -129,22 +117,6 @@ def list_header_rules(route: HttpRoute) -> list[RouteRule]:
         if any(path.backend and not path.is_conditional for path in rule.paths)
         and not any(field.startswith(f"{rule.where}.filters[") for field in rule.unsupported)
     ]
-
-
-def find_unread_policy_problem(snapshot: Snapshot) -> Problem | None:
-    """Return a problem if pic could not list a protecting kind, such as SecurityPolicy."""
-    # The name `UNLISTED` is a placeholder for all objects of a kind that pic could not list.
-    unread = {
-        unreadable.kind for unreadable in snapshot.all_unreadable if unreadable.name == UNLISTED
-    } & _PROTECTING_POLICY_KINDS
-    if not unread:
-        return None
-    plurals = ", ".join(sorted(kinds.BY_NAME[kind].plural for kind in unread))
-    message = (
-        f"pic has not read the {plurals} that may protect the route, so the host is not exposed."
-        f" Let pic list them, or set {PREFIX}sso to true or to false"
-    )
-    return Problem(Reason.FOREIGN_PROTECTION, message)
 
 
 def make_unsupported_problem(what: str, remedy: str = "change the route") -> Problem:

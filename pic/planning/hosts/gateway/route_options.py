@@ -1,6 +1,6 @@
-"""Combines the options of an HTTPRoute with the defaults and protections of its Gateway."""
+"""Combines the options of an HTTPRoute with the defaults of its Gateway."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 
 from pic.model.access_control.access import ALLOW, AccessRule
@@ -11,21 +11,16 @@ from pic.model.access_control.policy import (
     refuses_everyone,
 )
 from pic.model.ingress import Ingress
-from pic.model.notices import Misplaced, Problem, Reason
-from pic.model.proxies import FilterKind
+from pic.model.notices import Problem, Reason
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim
-from pic.planning.hosts.gateway.attachment import (
-    AttachedListener,
-)
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import PREFIX, IngressOptions
-from pic.planning.sources.foreign import foreign_annotations, lost_annotations
 from pic.planning.sources.keys import REQUIRE_LOGIN
 from pic.planning.sources.selection import (
     parse_options,
 )
-from pic.settings.parse import ForeignProtection, Settings
+from pic.settings.parse import Settings
 
 
 def select_gateway_defaults(gateway: Ingress) -> dict[str, str | None]:
@@ -136,47 +131,3 @@ def _make_login_policy(options: IngressOptions) -> AccessPolicy:
         replace(options.access, rules=None), sso=options.sso, blocked=False
     )
     return replace(login, unseen_login=options.require_login and not login.has_login)
-
-
-def with_gateway_protections(
-    options: IngressOptions,
-    route: Ingress,
-    listeners: Iterable[AttachedListener],
-    settings: Settings,
-) -> IngressOptions:
-    """Return a route's options, with the protections that Pangolin's requests would bypass.
-
-    With `target: routes`, requests skip the Gateway, and so its logins and address lists. Those are
-    added to `foreign_protection`. Nothing is added if the settings ignore such protections, or if
-    pic's own annotations already decide who gets in.
-    """
-    ignoring = settings.foreign_protection is ForeignProtection.IGNORE
-    if ignoring or lost_annotations.is_access_decided(options, route.annotations):
-        return options
-    # A `Misplaced` names one protection for a warning, and `on` is the object that has it.
-    filters = list(route.filters)
-    bypassed = set[Misplaced]()
-    for listener in listeners:
-        for parent in (listener.gateway.source, listener.parent):
-            # `section` is the listener to which a filter applies, or empty for all listeners.
-            filters += (
-                proxy_filter
-                for proxy_filter in parent.filters
-                if proxy_filter.section in ("", listener.spec.name)
-            )
-            annotated = lost_annotations.select_unreplaced_protections(
-                foreign_annotations.read(parent.annotations), options, {}
-            )
-            bypassed |= {
-                replace(protection, on=parent.about)
-                for protection in annotated
-                if not protection.key.startswith(PREFIX)
-            }
-    bypassed |= {
-        Misplaced(proxy_filter.name)
-        for proxy_filter in filters
-        if proxy_filter.kind is not FilterKind.HARMLESS
-    }
-    return replace(
-        options, foreign_protection=(*options.foreign_protection, *sorted(bypassed, key=str))
-    )

@@ -4,23 +4,22 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from pic.model import formats, names
-from pic.model.proxies import Filter, FilterKind, ProxyRule, Reference
+from pic.model.proxies import ENVOY_ROUTE_FILTER, Filter, FilterKind, ProxyRule, Reference
 from pic.model.snapshot import Snapshot
+from pic.planning.hosts.gateway.policy_precedence import list_policy_filters
 from pic.planning.hosts.proxies.index import Proxy
 from pic.planning.hosts.proxies.middlewares import (
     Middlewares,
     format_middleware_name,
+    is_middleware,
     normalise_middleware_name,
 )
 from pic.planning.hosts.proxies.routes import ProxyRoute, parse_traefik_annotation
 from pic.planning.hosts.proxies.software import NGINX, TABLES, TRAEFIK, Software
 from pic.planning.sources.foreign import filters as keys
 from pic.planning.sources.foreign import values
-from pic.settings.kinds import MIDDLEWARE, POLICY
+from pic.settings.kinds import MIDDLEWARE
 from pic.settings.parse import ForeignProtection, Settings
-
-# It rewrites a path, answers by itself, or adds credentials for the backend.
-_HARMLESS_EXTENSION = ("gateway.envoyproxy.io", "HTTPRouteFilter")
 
 
 class Filters:
@@ -142,7 +141,7 @@ class Filters:
                     continue
                 seen.add(backend)
                 # A TraefikService that pic has not read counts as an unknown filter.
-                unread = ProxyRule(filters=(Filter.make_unread(_format_reference(backend)),))
+                unread = ProxyRule(filters=(Filter.make_unread(backend.title),))
                 waiting.append(
                     self._traefik_services.get((backend.namespace, backend.name), unread)
                 )
@@ -152,10 +151,10 @@ class Filters:
 
         Any other extension is an unknown filter, except Envoy Gateway's harmless HTTPRouteFilter.
         """
-        if reference.kind == MIDDLEWARE and reference.group.startswith(TRAEFIK):
+        if is_middleware(reference):
             yield from self.middlewares.list_filters([format_middleware_name(reference)])
-        elif (reference.group, reference.kind) != _HARMLESS_EXTENSION:
-            yield Filter.make_unread(_format_reference(reference))
+        elif (reference.group, reference.kind) != ENVOY_ROUTE_FILTER:
+            yield Filter.make_unread(reference.title)
 
     def _list_backend_filters(self, reference: Reference, software: Software) -> Iterator[Filter]:
         """Yield the filters that the annotations of a backend Service add.
@@ -198,21 +197,11 @@ def _list_policy_filters(route: ProxyRoute) -> Iterator[Filter]:
     """
     if route.source is None or route.listener is None:
         return
-    # `section` is the rule or listener that a policy names, or empty for the whole object.
-    own = [
-        route_filter
-        for route_filter in route.source.filters
-        if route_filter.section in ("", route.rule.name)
-    ]
-    yield from own
-    has_security_policy = any(route_filter.name.startswith(POLICY) for route_filter in own)
+    for found, is_replaced in list_policy_filters(route.source, route.rule.name, route.listener):
+        # pic must not rely on a replaced login. In doubt, any other filter still counts.
+        if not (is_replaced and found.kind in (FilterKind.LOGIN, FilterKind.EXTERNAL_CHECK)):
+            yield found
     for parent in (route.listener.gateway.source, route.listener.parent):
-        for parent_filter in parent.filters:
-            # The SecurityPolicy of a route replaces that of its Gateway, unless it asks to merge.
-            is_check = parent_filter.kind in (FilterKind.LOGIN, FilterKind.EXTERNAL_CHECK)
-            is_replaced = has_security_policy and is_check and parent_filter.name.startswith(POLICY)
-            if parent_filter.section in ("", route.listener.spec.name) and not is_replaced:
-                yield parent_filter
         yield from keys.build_filters(parent.annotations, route.software.tables)
 
 
@@ -225,13 +214,6 @@ def _downgrade_login(found: Filter) -> Filter:
     if found.kind is not FilterKind.LOGIN:
         return found
     return replace(found, kind=FilterKind.UNLISTED, detail="is a login that this proxy may ignore")
-
-
-def _format_reference(reference: Reference) -> str:
-    """Return `Kind namespace/name`, or a Traefik name such as `auth@file` as it is."""
-    if "@" in reference.name:
-        return reference.name
-    return f"{reference.kind} {reference.namespace}/{reference.name}"
 
 
 def is_trusted(found: Filter, proxy: Proxy) -> bool:

@@ -8,13 +8,18 @@ from dataclasses import replace
 from pic.model import formats
 from pic.model.ingress import Middleware
 from pic.model.proxies import Filter, FilterKind, Reference
-from pic.settings.kinds import HARMLESS_MIDDLEWARES, MIDDLEWARE_LOGINS
+from pic.settings.kinds import HARMLESS_MIDDLEWARES, MIDDLEWARE, MIDDLEWARE_LOGINS
 
 CRD_SUFFIX = "@kubernetescrd"
 _ADDRESS_LIST_TYPES = frozenset({"ipAllowList", "ipWhiteList"})
 _KNOWN_TYPES = frozenset(
     {*HARMLESS_MIDDLEWARES, *MIDDLEWARE_LOGINS, *_ADDRESS_LIST_TYPES, "forwardAuth"}
 )
+
+
+def is_middleware(reference: Reference) -> bool:
+    """Say whether a rule names a Middleware of Traefik, in either of its API groups."""
+    return reference.kind == MIDDLEWARE and reference.group.startswith("traefik")
 
 
 def format_middleware_name(reference: Reference) -> str:
@@ -63,6 +68,17 @@ class Middlewares:
                 yield Filter(FilterKind.LOGIN, name)
             for middleware in matches:
                 yield from _list_risky_filters(name, middleware)
+
+    def list_bypassed_filters(self, name: str) -> Iterator[Filter]:
+        """Yield the filters that requests miss if they do not pass a Middleware or a chain."""
+        for found in self.list_filters([name]):
+            # No later run can read a Middleware from a file.
+            yield replace(found, is_unread=found.is_unread and found.name.endswith(CRD_SUFFIX))
+        for link, matches in self._resolve_chains([name]).items():
+            for middleware in matches:
+                if middleware.changes_requests:
+                    types = formats.join_names(middleware.types)
+                    yield Filter(FilterKind.UNKNOWN, link, f"has the type {types}", types)
 
     def _make_unread_filter(self, name: str) -> Filter:
         """Return the filter for a name without a Middleware, which may only lack its namespace."""

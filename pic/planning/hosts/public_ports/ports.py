@@ -31,7 +31,7 @@ from pic.planning.notice_log import MOST_PORTS
 from pic.planning.ownership.memory import Memory
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
-from pic.planning.sources.foreign import foreign_annotations, lost_annotations
+from pic.planning.sources.foreign import lost_annotations
 from pic.settings.parse import ForeignProtection, Settings
 from pic.settings.ports import allows
 
@@ -279,11 +279,7 @@ def parse_service_options(service: Ingress, settings: Settings) -> IngressOption
     if service.misplaced:
         options = annotations.with_misplaced_keys(options, service.misplaced, "on the Service")
     if settings.foreign_protection is not ForeignProtection.IGNORE:
-        foreign = foreign_annotations.read(service.annotations)
-        options = replace(
-            options,
-            foreign_protection=lost_annotations.find_lost_protections(service, options, foreign),
-        )
+        options = replace(options, signs=lost_annotations.list_signs(service))
     if not unsupported:
         return options
     cannot = Problem(

@@ -68,19 +68,24 @@ def build_filters(
         kind = _FILTER_KIND_BY_CHECK.get(check)
         if kind is None:
             continue
-        # In F5's nginx, the other Ingresses of a host inherit from the one marked "master".
-        is_master = (
-            controller is nginx.F5_NGINX
-            and _get_normalised_value(annotations, foreign_annotations.MERGEABLE) == "master"
-        )
         # A snippet `escapes` if it closes its own block, and so reaches the other routes.
-        whole_host = (
-            is_master or summary.escapes or _get_annotation_name(row).startswith(_WHOLE_HOST_NAMES)
-        )
+        whole_host = summary.escapes or concerns_whole_host(controller, row, annotations)
         detail = _describe_filter(row, check)
         content = values.hash_value(value)
         found.append(Filter(kind, row.key, detail, content, summary.ranges, whole_host=whole_host))
     return tuple(found)
+
+
+def concerns_whole_host(
+    controller: Controller, row: AnnotationRow, annotations: Annotations
+) -> bool:
+    """Say whether a controller applies an annotation to the other Ingresses of a host too."""
+    # In F5's nginx, the other Ingresses of a host inherit from the one marked "master".
+    is_master = (
+        controller is nginx.F5_NGINX
+        and _get_normalised_value(annotations, foreign_annotations.MERGEABLE) == "master"
+    )
+    return is_master or _get_annotation_name(row).startswith(_WHOLE_HOST_NAMES)
 
 
 def is_applied(key: str, controllers: Collection[Controller]) -> bool:
@@ -200,11 +205,8 @@ def _asks_for_login(
     if not applying or is_sibling_on("ssl-passthrough"):
         return False
     if row.topic is Topic.CERTIFICATE:
-        verify_client = get_sibling_value("auth-tls-verify-client")
-        is_required = not verify_client or foreign_annotations.is_switched_on(
-            Topic.CERTIFICATE, verify_client
-        )
-        return name == "auth-tls-secret" and is_required
+        is_optional = foreign_annotations.is_optional_certificate(row.key, annotations)
+        return name == "auth-tls-secret" and not is_optional
     if get_sibling_value("satisfy") == "any" and any(map(get_sibling_value, _NGINX_ALLOW_LISTS)):
         return False
     if row.topic is Topic.BASIC and applying == [nginx.INGRESS_NGINX]:

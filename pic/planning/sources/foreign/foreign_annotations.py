@@ -72,6 +72,7 @@ _VERBATIM = frozenset(
         "nginx.ingress.kubernetes.io/satisfy",
         "ingress.kubernetes.io/satisfy",
         "ingress.cilium.io/loadbalancer-mode",
+        *(f"{prefix}client-crt-optional" for prefix in proxies.HAPROXY.prefixes),
     }
 )
 # The ways to match a path that are neither an expression nor the usual prefix.
@@ -91,6 +92,8 @@ _DEFAULT_VALUES: Mapping[Topic, frozenset[str]] = {
     Topic.INTERNAL: frozenset({"internet-facing", "internet", "external", "public"}),
 }
 _ALL_ADDRESSES = "0.0.0.0/0"
+# AWS has a list in JSON, with a mode for each port.
+_CERTIFICATE_MODE = re.compile(r'"mode"\s*:\s*"(\w+)"')
 type _Match = tuple[Controller, AnnotationRow]
 _PROTECTING_TERMS = re.compile(
     r"\b(authn?|authz|authenticat\w*|authoriz\w*|oauth2?|oidc|saml|ldap|jwt|m?tls-client|mtls|"
@@ -139,10 +142,25 @@ class ForeignAnnotation:
 def read(annotations: Mapping[str, str | None]) -> tuple[ForeignAnnotation, ...]:
     """Return the annotations of other controllers, sorted by key, even if they ask for nothing."""
     return tuple(
-        ForeignAnnotation(*match, compute_effect(*match, annotations[key]))
+        ForeignAnnotation(*match, compute_effect(*match, _get_effective_value(key, annotations)))
         for key in sorted(annotations)
         if (match := find_row(key))
     )
+
+
+def _get_effective_value(key: str, annotations: Mapping[str, str | None]) -> str | None:
+    return None if is_optional_certificate(key, annotations) else annotations[key]
+
+
+def is_optional_certificate(key: str, annotations: Mapping[str, str | None]) -> bool:
+    """Say whether a key names the authority of client certificates that nobody has to show."""
+    prefix, _, name = key.partition("/")
+    if name == "client-ca":
+        return is_switched_on(Topic.DETAIL, annotations.get(f"{prefix}/client-crt-optional") or "")
+    if name != "auth-tls-secret":
+        return False
+    mode = (annotations.get(f"{prefix}/auth-tls-verify-client") or "").strip()
+    return bool(mode) and not is_switched_on(Topic.CERTIFICATE, mode)
 
 
 def list_protecting_keys(annotations: Mapping[str, str | None]) -> list[str]:
@@ -178,12 +196,18 @@ def make_stored_value(key: str, value: object) -> str | None:
     ):
         return stored
     if compute_effect(controller, row, text) is not AnnotationEffect.NONE:
-        return "false" if row.topic in (Topic.OPT_OUT, Topic.NO_LOGIN) else "true"
+        return _choose_switched_on_value(row, trimmed)
     if key == controller.switch and as_str(value).strip() in controller.public_values:
         return controller.public_values[0]
     # Some controllers protect every host unless an annotation, their `switch`, turns that off. Any
     # key of such a controller shows that it serves the source, so the key stays.
     return "" if controller.switch else None
+
+
+def _choose_switched_on_value(row: AnnotationRow, text: str) -> str:
+    if row.topic in (Topic.OPT_OUT, Topic.NO_LOGIN):
+        return "false"
+    return values.OPEN_RULES if values.has_open_rules(row, text) else "true"
 
 
 def _make_stored_proxy_value(controller: Controller, row: AnnotationRow, text: str) -> str:
@@ -304,6 +328,8 @@ def is_switched_on(topic: Topic, value: str) -> bool:
     if topic is Topic.PLUGINS:
         # A plugin may have any name, also "off".
         return text not in ("", "[]")
+    if topic is Topic.CERTIFICATE and (modes := _CERTIFICATE_MODE.findall(text)):
+        return not {"off", "passthrough"}.issuperset(modes)
     if topic is Topic.ALLOWED:
         parts = text.replace(",", " ").split()
         # HAProxy Ingress takes a range out of the list with "!".

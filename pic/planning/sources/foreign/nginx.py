@@ -61,9 +61,9 @@ INGRESS_NGINX = Controller(
     app-root | redirect | redirects / to another path
     server-alias | host | answers for more hosts
     from-to-www-redirect | redirect | redirects between the host and www
-    permanent-redirect | redirect | redirects every request (301)
+    permanent-redirect | answer | redirects every request (301)
     permanent-redirect-code | detail | status of the redirect
-    temporal-redirect | redirect | redirects every request (302)
+    temporal-redirect | answer | redirects every request (302)
     temporal-redirect-code | detail | status of the redirect
     relative-redirects | redirect | makes redirects relative
     preserve-trailing-slash | detail | keeps the slash in a redirect to HTTPS

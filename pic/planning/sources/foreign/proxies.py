@@ -74,7 +74,7 @@ HAPROXY = Controller(
     set-host | host-header | sets the Host header for the backend
     request-set-header | headers | sets headers for the backend
     response-set-header | headers | sets headers of responses
-    request-redirect | redirect | redirects every request
+    request-redirect | answer | redirects every request
     request-redirect-code | detail | status of the redirect
     ssl-redirect* | https | redirects to HTTPS
     ssl-passthrough | passthrough | passes TLS on to the backend without opening it
@@ -131,7 +131,7 @@ HAPROXY_INGRESS = Controller(
     path-type-order | routing | order of the ways to match
     rewrite-target | rewrite | changes the path that the backend gets
     app-root | redirect | redirects / to another path
-    redirect-to | redirect | redirects every request
+    redirect-to | answer | redirects every request
     redirect-from* | redirect | redirects other hosts to this one
     server-alias* | host | answers for more hosts
     ssl-redirect* | https | redirects to HTTPS
@@ -269,7 +269,8 @@ APISIX = Controller(
     use-regex | regex | reads paths as regular expressions
     rewrite-target* | rewrite | changes the path that the backend gets
     http-to-https | https | redirects to HTTPS
-    http-redirect* | redirect | redirects every request
+    http-redirect | answer | redirects every request
+    http-redirect-code | detail | status of the redirect
     enable-cors | headers | answers CORS requests
     cors-* | headers | headers of CORS
     enable-response-rewrite | headers | changes responses
@@ -420,8 +421,9 @@ HIGRESS = Controller(
     ssl-redirect | https | redirects to HTTPS
     force-ssl-redirect | https | redirects to HTTPS
     ssl-cipher | tls | ciphers
-    permanent-redirect* | redirect | redirects every request
-    temporal-redirect | redirect | redirects every request
+    permanent-redirect | answer | redirects every request
+    permanent-redirect-code | detail | status of the redirect
+    temporal-redirect | answer | redirects every request
     app-root | redirect | redirects / to another path
     enable-cors | headers | answers CORS requests
     cors-* | headers | headers of CORS

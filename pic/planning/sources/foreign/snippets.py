@@ -14,7 +14,7 @@ class SnippetCheck(StrEnum):
     """The kind of check in a piece of configuration. Of several, the last in this order counts.
 
     Attributes:
-        REQUEST: It refuses some requests, whoever sends them.
+        REQUEST: It refuses or redirects some requests, whoever sends them.
         EXTERNAL: It asks another service about each request.
     """
 
@@ -35,11 +35,13 @@ class Summary:
     Attributes:
         ranges: The addresses that it admits; empty if pic cannot tell.
         escapes: Whether it closes the block that the proxy puts it in.
+        is_total: Whether it surely keeps strangers from all requests that it applies to.
     """
 
     check: SnippetCheck
     ranges: tuple[str, ...] = ()
     escapes: bool = False
+    is_total: bool = False
 
 
 def _choose_strictest(checks: Sequence[SnippetCheck]) -> SnippetCheck:
@@ -92,6 +94,12 @@ _HARMLESS_DIRECTIVES = _compile_alternatives(r"""
     auth_request_set set_real_ip_from real_ip_(header|recursive) break location limit_except
 """)
 _INTERNAL_REDIRECTS = frozenset({"rewrite", "try_files", "error_page"})
+_EVERY_PATH = re.compile(r"\^?/?\(?(\.\*)?\)?\$?")
+# An answer in such a block is about the scheme, the host, CORS, or a file that is public anyway.
+_HIDES_NOTHING = _compile_alternatives(r"""
+    \$(scheme|https|\w*host|\w*_proto|request_method|http_user_agent)\b
+    \.well-known robots\.txt security\.txt favicon \s=\s["']?/["']?\s*\)?$ \^/\$
+""")
 _LOGINS = {
     "auth_basic": SnippetCheck.LOGIN,
     "auth_jwt": SnippetCheck.LOGIN,
@@ -130,6 +138,7 @@ class _Nginx:
         self._check_by_variable: dict[str, SnippetCheck] = {}
         self._allowed_ranges: list[str] = []
         self._block_depth = 0
+        self._open_blocks: list[str] = []
 
     def read(self, text: str) -> Summary:
         """Return the strictest check among the directives of a snippet, and the allowed ranges.
@@ -141,14 +150,18 @@ class _Nginx:
         checks = []
         escapes = False
         directive_names = set[str]()
+        outermost = set[SnippetCheck]()
         for tokens, terminator in _split_statements(text):
             if tokens and terminator in (";", "{"):
                 directive_names.add(tokens[0])
                 checks.append(self._classify_directive(tokens[0], tokens[1:]))
+                if not self._block_depth and (tokens[0] in _LOGINS or tokens == ["deny", "all"]):
+                    outermost.add(checks[-1])
             elif tokens or terminator != "}":
                 checks.append(SnippetCheck.UNKNOWN)
             self._block_depth += {"{": 1, "}": -1}.get(terminator, 0)
             escapes = escapes or self._block_depth < 0
+            self._open_blocks = [*self._open_blocks, " ".join(tokens)][: max(self._block_depth, 0)]
         if self._block_depth or escapes:
             checks.append(SnippetCheck.UNKNOWN)
         # A snippet that tests the address only to set a variable or a header refuses nobody itself.
@@ -161,9 +174,21 @@ class _Nginx:
         is_allow_list = (
             only_allows and SnippetCheck.REQUEST in checks and SnippetCheck.UNKNOWN not in checks
         )
-        return Summary(
-            _choose_strictest(checks), tuple(self._allowed_ranges) if is_allow_list else (), escapes
+        ranges = tuple(self._allowed_ranges) if is_allow_list else ()
+        has_check = not outermost.isdisjoint(_LOGINS.values()) or (
+            bool(ranges) and SnippetCheck.REQUEST in outermost
         )
+        # A block may switch the check off again, or answer before it.
+        is_total = has_check and directive_names.isdisjoint({"satisfy", "location", "if"})
+        return Summary(_choose_strictest(checks), ranges, escapes, is_total)
+
+    def _hides_paths(self, name: str, arguments: Sequence[str]) -> bool:
+        """Say whether a directive answers requests that a backend would get without it."""
+        if name == "rewrite":
+            is_redirect = arguments[-1] in ("permanent", "redirect")
+            if not (is_redirect and _EVERY_PATH.fullmatch(arguments[0])):
+                return False
+        return not any(map(_HIDES_NOTHING.search, self._open_blocks))
 
     def _classify_directive(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
         """Return the kind of check that one directive applies to visitors.
@@ -177,6 +202,7 @@ class _Nginx:
             return self._classify_variables(arguments)
         if name in ("internal", "return"):
             refuses = not arguments or arguments[0].startswith(("4", "5"))
+            refuses = refuses or self._hides_paths(name, arguments)
             return SnippetCheck.REQUEST if refuses else SnippetCheck.NOTHING
         if arguments and (name == "set" or name in _INTERNAL_REDIRECTS or name in _LOGINS):
             return self._classify_variable_directive(name, arguments)
@@ -221,6 +247,8 @@ class _Nginx:
                 return _LOGINS[name]
             # At the snippet's top level, "off" may also disable the login that an annotation sets.
             return SnippetCheck.NOTHING if self._block_depth else SnippetCheck.UNKNOWN
+        if name == "rewrite" and self._hides_paths(name, arguments):
+            return SnippetCheck.REQUEST
         return SnippetCheck.NOTHING
 
     def _classify_variables(self, arguments: Sequence[str]) -> SnippetCheck:
@@ -297,6 +325,8 @@ def summarise_haproxy(text: str) -> Summary:
 
 def _classify_action(line: str) -> SnippetCheck:
     """Return whether a HAProxy action is harmless, refuses, asks for a login, or is unknown."""
+    if re.match(r"(http-request )?redirect (location|prefix) (?!.* (if|unless) )", line):
+        return SnippetCheck.REQUEST
     for pattern, check in (
         (_HAPROXY_HARMLESS.pattern, SnippetCheck.NOTHING),
         (_HAPROXY_REFUSING.pattern, SnippetCheck.REQUEST),

@@ -57,6 +57,7 @@ class Topic(StrEnum):
     REWRITE = "rewrite"
     HOST = "host"
     REDIRECT = "redirect"
+    ANSWER = "answer"
     PASSTHROUGH = "passthrough"
     HEADERS = "headers"
     HOST_HEADER = "host-header"
@@ -92,7 +93,7 @@ _HARMLESS = frozenset(
         *(Topic.REGEX, Topic.REWRITE, Topic.HOST, Topic.REDIRECT, Topic.ROUTING, Topic.CANARY),
         *(Topic.SCHEME, Topic.PASSTHROUGH, Topic.SERVER_NAME, Topic.TLS, Topic.HTTPS),
         *(Topic.VISITORS_HOST, Topic.HEALTH, Topic.PORTS, Topic.TUNING, Topic.STICKY),
-        *(Topic.WEBSOCKET, Topic.DETAIL, Topic.SETUP, Topic.CLASS),
+        *(Topic.WEBSOCKET, Topic.DETAIL, Topic.SETUP, Topic.CLASS, Topic.ANSWER),
     }
 )
 
@@ -208,6 +209,9 @@ REMEDIES: Mapping[Topic, Remedy] = {
         f"{_API}, `{_OURS}whitelist-emails` lets in email addresses with a one-time code"
     ),
     Topic.OPT_OUT: _make_protection_remedy(f'`{_OURS}enabled: "false"` keeps pic from exposing it'),
+    Topic.ANSWER: _make_protection_remedy(
+        "Pangolin does not redirect, so the backend would answer; let an application redirect"
+    ),
     Topic.GATEWAY: Remedy(
         AnnotationEffect.PROTECTS,
         lambda: f"{_describe_gateway_remedy()}; otherwise {_SSO}",

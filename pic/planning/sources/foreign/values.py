@@ -15,8 +15,13 @@ from pic.planning.sources.foreign.snippets import SnippetCheck, Summary
 from pic.planning.sources.foreign.table import AnnotationRow, Controller, Topic
 
 ANY_HOST = "*"
+# A snapshot stores this for the rules of another controller for Pangolin, if they admit strangers.
+OPEN_RULES = "open"
+_ALLOWS_BY_REQUEST = re.compile(r"(allow|accept)\W+(match\W+)?(path|country|region|asn|method)")
+_DENIES_THE_REST = re.compile(r"(deny|drop)\b[^{}\n]*(0\.0\.0\.0/0|[^\w*]/?\*(?![\w/.]))")
 _STORED_FORM = re.compile(
     rf"#pic\|(?P<check>{'|'.join(SnippetCheck)})\|(?P<hash>[0-9a-f]{{32}})(?P<escapes>\|escapes)?"
+    r"(?P<total>\|total)?"
     r"(?P<ranges>(\|[0-9a-f.:]+/[0-9]+)*)"
 )
 _NO_HASH = "0" * 32
@@ -46,8 +51,8 @@ def make_stored_summary(controller: Controller, row: AnnotationRow, value: str) 
     """Return the text that a snapshot stores in place of a value that may hold a secret.
 
     The text is `#pic|CHECK|HASH`, where CHECK says how the value restricts visitors, such as
-    `login`. `|escapes` follows if a snippet closes the block around it, and then the allowed
-    address ranges.
+    `login`. `|escapes` follows if a snippet closes the block around it, `|total` if it stops every
+    stranger, and then the allowed address ranges.
     """
     found = summarise_value(controller, row, value)
     # Only approvals need the hash. So a harmless snippet gets none, since a hash would let a reader
@@ -56,6 +61,8 @@ def make_stored_summary(controller: Controller, row: AnnotationRow, value: str) 
     parts = ["#pic", found.check, _NO_HASH if is_harmless else hash_value(value)]
     if found.escapes:
         parts.append("escapes")
+    if found.is_total:
+        parts.append("total")
     return "|".join((*parts, *found.ranges))
 
 
@@ -70,7 +77,8 @@ def summarise_value(controller: Controller, row: AnnotationRow, value: str) -> S
     match = _STORED_FORM.fullmatch(text)
     if match and match["check"] in _list_possible_checks(row):
         ranges = _coarsen_ranges(match["ranges"].split("|"))
-        return Summary(SnippetCheck(match["check"]), ranges, bool(match["escapes"]))
+        check = SnippetCheck(match["check"])
+        return Summary(check, ranges, bool(match["escapes"]), bool(match["total"]))
     if not row.listed:
         name = row.key.partition("/")[2].lower()
         may_filter = _RISKY_NAME.search(name) or "\n" in text or _coarsen_ranges(_split_list(text))
@@ -100,6 +108,14 @@ def protects(controller: Controller, row: AnnotationRow, value: str) -> bool:
     if row.topic is Topic.SNIPPET:
         return check is not SnippetCheck.NOTHING
     return check is SnippetCheck.ADDRESS
+
+
+def has_open_rules(row: AnnotationRow, value: str) -> bool:
+    """Say whether a value has rules for Pangolin that may let strangers in, as a deny list does."""
+    text = value.strip().lower()
+    if not row.key.endswith(("/rules", "/access-rules")) or text == "true":
+        return False
+    return bool(_ALLOWS_BY_REQUEST.search(text)) or not _DENIES_THE_REST.search(text)
 
 
 def _list_possible_checks(row: AnnotationRow) -> tuple[SnippetCheck, ...]:

@@ -1,0 +1,76 @@
+"""Closes the live paths that surely rely on a protection which Pangolin does not apply.
+
+Planning has found them. Only the guard knows whether strangers would get there, because a held
+change or the dashboard may leave the host a login.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from pic.core.text import format_first_names
+from pic.model.decisions import Exposed, Fate, Waiting
+from pic.model.notices import Reason, make_loss
+from pic.model.resources import Resource
+from pic.model.serialise import rank_backend
+from pic.model.signs import SignedPath
+from pic.model.troubles import merge_causes
+from pic.planning.guard.rules import temporary_blocks
+from pic.planning.guard.rules.cases import HostCase
+from pic.planning.guard.subjects import HostSubject
+lazy from pic.planning.sources import paths
+
+
+def close_signed_paths(case: HostCase, fate: Fate) -> Fate:
+    """Close each such path that strangers would reach, and block a host that has no other."""
+    host, planned = case.subject, case.requested
+    if not (host and planned and isinstance(fate, Exposed | Waiting)):
+        return fate
+    resource = fate.resource
+    to_close = _find_paths_to_close(case, host, planned, resource)
+    if not to_close:
+        return fate
+    keys = {signed.key for signed in to_close}
+    staying = [
+        backend for backend in resource.spec.targets if paths.make_path_key(backend) not in keys
+    ]
+    if "" in keys or all(backend.is_closed for backend in staying):
+        first, *others = merge_causes(signed.cause for signed in to_close)
+        fate = temporary_blocks.block_and_warn(case, fate, to_close[0].source, first)
+        case.causes.extend(others)
+        return fate
+    _report_losses(case, to_close)
+    closing = [backend for signed in to_close for backend in signed.closing or ()]
+    backends = sorted(paths.add_servable_paths(staying, closing), key=rank_backend)
+    spec = replace(resource.spec, targets=tuple(backends))
+    return replace(fate, resource=replace(resource, spec=spec))
+
+
+def _find_paths_to_close(
+    case: HostCase, host: HostSubject, planned: Resource, resource: Resource
+) -> list[SignedPath]:
+    requested = case.run.desired.requested_access.get(planned.key)
+    sure = [it for it in requested.signed_paths if it.closing is not None] if requested else []
+    # While its move is held, the signs of the new namespace do not count. And a proxy goes on
+    # applying its own protections while the host leads there.
+    if not sure or (resource.kept and (host.entry.proxy or host.is_moved_by(planned))):
+        return []
+    if resource.spec.policy.blocked:
+        return []
+    policy = temporary_blocks.predict_unblocked_access(resource, host)
+    # An administrator's rule that skips the login is reported, and stays.
+    policy = (
+        replace(policy, rules=()) if policy.has_login and not planned.spec.access.rules else policy
+    )
+    serving = paths.index_serving_backends(resource.spec.targets) if resource.spec.targets else None
+    return [signed for signed in sure if signed.is_open(policy, serving)]
+
+
+def _report_losses(case: HostCase, closed: Sequence[SignedPath]) -> None:
+    by_cause: dict[object, list[SignedPath]] = {}
+    for signed in closed:
+        by_cause.setdefault((signed.source, signed.cause), []).append(signed)
+    for first, *others in by_cause.values():
+        shown = format_first_names(sorted({signed.shown for signed in (first, *others)}))
+        loss = f"loses {shown}, which pic closes because {first.cause.text}"
+        reason, fix = Reason.FOREIGN_PROTECTION, first.cause.fix
+        case.run.notices.put(make_loss(reason, first.source, case.name, loss, fix))
