@@ -157,6 +157,8 @@ def _for_yardstick(snapshot: str) -> str:
     """Return a snapshot in which the yardstick finds nothing to do either."""
     # It writes the form of a host without its prefix, and would renew each entry.
     content = json.loads(snapshot.replace(r"\"form\":\"2-", r"\"form\":\""))
+    # It refuses a file with a kind that it does not read.
+    del content["objects"][kinds.MIDDLEWARE]
     # It also keeps the sites and domains in the register, and would add them.
     for config_map in content["objects"][kinds.CONFIG_MAP]:
         data = config_map["data"]

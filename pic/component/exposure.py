@@ -169,9 +169,9 @@ class Exposure(pulumi.ComponentResource):
                 different backends. pic then stops warning about them. Allowed: warn or trusted.
             foreign_protection: What pic does with a public host that relies on another controller's
                 protection, such as nginx's auth-url, which Pangolin does not apply. With hold, pic
-                refuses a new host, and closes a new path or blocks a host that is already public.
-                warn exposes both, and ignore does so without a warning. See
-                migrating.md#protection-that-pangolin-does-not-apply. Allowed: warn, hold or ignore.
+                closes the paths that it concerns, or fails the run. warn exposes them, and ignore
+                does so without a warning. See safety.md#signs-of-another-protection. Allowed: warn,
+                hold or ignore.
             operator_limit: The number of PangolinResources beyond which pic warns that the Pangolin
                 operator does not find all of them in Pangolin. 0 means that there is no limit.
             tenants: Whether pic protects the hosts of one namespace from the others. With many, a

@@ -273,17 +273,16 @@ class Reason(StrEnum):
     )
     FOREIGN_PROTECTION = _declare_warning(
         "ForeignProtection",
-        "An annotation of another controller, a policy or client certificate of a Gateway, or the"
-        " load balancer of a Service restricts access to the host or port. Pangolin does not apply"
-        " that restriction, so the host or port would be public. By default, pic refuses a new host"
-        " or port that would lose such a restriction. On a public host that is already"
-        " exposed, a source without a live path gets its paths closed. If the source has a live"
-        " path, a login or an allow list blocks the host, and any other protection fails pic"
-        " status. With pic:foreignProtection set to warn, pic exposes them all.",
-        'Set the annotation pangolin.ingress.k8s.io/sso to "true", or to "false" if the host should'
-        " be public. Access rules also count as protection if they end by denying everyone. A"
-        " SecurityPolicy applies if you use `target: gateway`. For a port, set that annotation to"
-        ' "false" on the Service to confirm that everyone may connect.',
+        "A protection that was written for another controller does not apply in Pangolin, and"
+        " strangers would reach a path that it concerns. It may be an annotation, a Middleware, a"
+        " filter or a policy. pic closes such a path if it is new, and refuses a new host or port"
+        " that has no other. It also closes a live path for a login or an allow list. With any"
+        " other protection, a live path stays, and each run fails. With pic:foreignProtection set"
+        " to warn, pic only warns.",
+        'Set the annotation pangolin.ingress.k8s.io/sso to "true", or to "false" if all paths of'
+        " that source should be public. Access rules count where they keep every stranger out. A"
+        " route's filters and policies apply if you use `target: gateway`. For a port, set that"
+        ' annotation to "false" on the Service to confirm that everyone may connect.',
     )
     HELD = _declare_warning(
         "Held",
@@ -578,15 +577,17 @@ class Reason(StrEnum):
         "PathPattern",
         "A path looks like a pattern of another ingress controller. With the path type"
         " ImplementationSpecific, `/docs/*` matches all paths below /docs. Any other pattern, such"
-        " as `/v[0-9]`, matches only that literal text, and the notice is then a warning.",
+        " as `/v[0-9]`, matches only that literal text, and the notice is then a warning. If such"
+        " a path is closed, pic closes all that the pattern means.",
         "For all paths below /docs, write `/docs` with the path type Prefix."
         " To use a regular expression, set the annotation pangolin.ingress.k8s.io/path-regex to"
         ' "true" and the path type to ImplementationSpecific.',
     )
     PATH_RULE_EVADABLE = _declare_warning(
         "PathRuleEvadable",
-        "The host has no login, and only the rule `deny path /*` keeps strangers out. Pangolin"
-        " skips that rule for a path of more than 100 segments, so such a request gets in.",
+        "The host has no login, and only the rule `deny path /*` from the dashboard keeps strangers"
+        " out. Pangolin skips that rule for a path of more than 100 segments, so such a request"
+        " gets in.",
         "Add the rules `deny cidr 0.0.0.0/0` and `deny cidr ::/0` below it.",
     )
     PATH_TOO_LONG = _declare_warning(
@@ -794,9 +795,10 @@ class Reason(StrEnum):
     )
     RULES_ONLY_ALLOW = _declare_warning(
         "RulesOnlyAllow",
-        "The host has no login, and all of its rules are `allow` rules. Pangolin also lets in a"
-        " visitor whom no rule matches, so these rules keep nobody out. If they allow an address,"
-        " pic refuses a new host. It blocks an existing one if they allow nothing else.",
+        "The host has no login, and its rules allow some visitors without refusing the others."
+        " Pangolin also lets in a visitor whom no rule matches. If they allow an address or a"
+        " country, pic refuses a new host, and each run fails for an existing one. It blocks that"
+        " host if the rules only allow addresses.",
         "To refuse all other visitors, end the list with `deny cidr 0.0.0.0/0` and"
         " `deny cidr ::/0`. If the host should be public, remove the rules.",
     )

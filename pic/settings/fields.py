@@ -273,9 +273,9 @@ class Settings:
             "warn, hold or ignore",
         ),
         "What pic does with a public host that relies on another controller's protection, such as"
-        " nginx's auth-url, which Pangolin does not apply. With hold, pic refuses a new host, and"
-        " closes a new path or blocks a host that is already public. warn exposes both, and ignore"
-        " does so without a warning. See migrating.md#protection-that-pangolin-does-not-apply.",
+        " nginx's auth-url, which Pangolin does not apply. With hold, pic closes the paths that"
+        " it concerns, or fails the run. warn exposes them, and ignore does so without a warning."
+        " See safety.md#signs-of-another-protection.",
     )
     operator_limit: int = setting(
         20,

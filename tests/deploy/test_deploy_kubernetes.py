@@ -111,11 +111,15 @@ def test_a_component_grants_the_additional_permissions_of_a_setting() -> None:
     ) - needed(*UP, *watch_permissions(PANGOLIN, "pic"))
 
 
+# Behind a proxy, pic needs them in all namespaces, and the usual roles may be bound only in some.
+MIDDLEWARES = {(f"traefik.{end}", "middlewares", "list", "") for end in ("io", "containo.us")}
+
+
 def test_a_component_grants_what_routes_need() -> None:
     gateways = ["edge/*", {"gateway": "proxy/public", "target": "gateway"}]
     routes, _ = parse({"sources": "ingress,httproute", "gateways": gateways}, {})
 
-    assert granted(DEPLOY / "components/gateway-api/role.yaml") | CLASSES == needed(
+    assert granted(DEPLOY / "components/gateway-api/role.yaml") - MIDDLEWARES | CLASSES == needed(
         *list_read_permissions(routes), *watch_permissions(routes, "pic")
     ) - needed(*UP, *watch_permissions(PANGOLIN, "pic"))
 
@@ -123,7 +127,7 @@ def test_a_component_grants_what_routes_need() -> None:
 def test_a_component_grants_what_controllers_need() -> None:
     through, _ = parse({"controllers": [{"class": "traefik", "service": "edge/traefik:443"}]}, {})
 
-    assert granted(DEPLOY / "components/traefik/role.yaml") | CLASSES == needed(
+    assert granted(DEPLOY / "components/traefik/role.yaml") - MIDDLEWARES | CLASSES == needed(
         *list_read_permissions(through)
     ) - needed(*UP)
 

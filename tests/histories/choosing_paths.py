@@ -7,7 +7,7 @@ hosts with two Ingresses come along, since the other themes seldom give those th
 from tests.histories import steps
 from tests.histories.asks import UNREADABLE
 from tests.histories.steps import FRONT_HOST, PATH_HOST, SERVICES, Front, Hostless, Serve, Up
-from tests.histories.written_paths import WrittenPath
+from tests.histories.written_paths import ANNOTATION_SIGNS, FILTER_SIGNS, WrittenPath
 
 _SOURCES = ("first", "first", "second", "route", "route")
 _PATHS = ("/", "/", "/app", "/app", "/app/admin", "/api", "/admin", "=/app")
@@ -51,6 +51,10 @@ def choose_history(random, runs):
     return history + chooser.end()
 
 
+def _can_have_filter(path):
+    return path.services and not path.feature
+
+
 class _PathChooser:
     def __init__(self, random):
         self._random, self._served = random, {}
@@ -75,6 +79,7 @@ class _PathChooser:
             self._edit_hostless: 3,
             self._remove_resource: 1,
             self._hide_path: 1,
+            self._edit_sign: 5,
         }
         return self._random.choices(list(edits), list(edits.values()))[0]()
 
@@ -163,6 +168,20 @@ class _PathChooser:
         source, lines, annotations = self._choose_source()
         is_corrected = annotations and self._random.random() < 0.7
         return self._write(source, lines, {} if is_corrected else self._random.choice(_ANNOTATIONS))
+
+    def _edit_sign(self):
+        """Give a source or a rule of a route a sign of any class, or take one away."""
+        random = self._random
+        source, lines, annotations = self._choose_source()
+        plain = [key for key, line in lines.items() if _can_have_filter(WrittenPath.parse(line))]
+        if source == "route" and plain and random.random() < 0.7:
+            key = random.choice(plain)
+            words = [word for word in lines[key].split() if word not in FILTER_SIGNS]
+            line = " ".join((*words, random.choice((*FILTER_SIGNS, "")))).strip()
+            return self._write(source, lines | {key: line}, annotations)
+        others = dict(item for item in annotations.items() if item not in ANNOTATION_SIGNS)
+        added = [random.choice(list(ANNOTATION_SIGNS))] if random.random() < 0.7 else []
+        return self._write(source, lines, others | dict(added))
 
     def _edit_workload(self):
         return [steps.Workload(self._random.choice(SERVICES), self._random.random() < 0.5)]

@@ -19,10 +19,6 @@ class _Case(Enum):
 class Fault(_Case):
     """A known fault of pic that the referee lets pass until it is mended."""
 
-    SIGN_STOPS_HOST = (
-        (14,),
-        "A protection of a bypassed proxy stops the whole host, and not only its source's paths.",
-    )
     RETURNS_TO_LIST = (
         (1, 12),
         "If the dashboard takes one entry off a list and adds another, the first returns unheld.",

@@ -57,10 +57,15 @@ def of_nginx(kind, plugin):
     return {_NGINX + key: it for key, it in written.items()}
 
 
+def name_middleware(kind):
+    """Return the filter of a route that names one of the `MIDDLEWARES`."""
+    reference = {"group": "traefik.io", "kind": "Middleware", "name": kind}
+    return {"type": "ExtensionRef", "extensionRef": reference}
+
+
 def on_route(body, kind):
     if kind:
-        reference = {"group": "traefik.io", "kind": "Middleware", "name": kind}
-        body["spec"]["rules"][0]["filters"] = [{"type": "ExtensionRef", "extensionRef": reference}]
+        body["spec"]["rules"][0]["filters"] = [name_middleware(kind)]
     return body
 
 

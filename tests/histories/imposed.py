@@ -17,6 +17,7 @@ from tests.histories.asks import UNREADABLE
 from tests.histories.guests import INVARIANT
 from tests.histories.pangolin import ADMIN
 from tests.histories.steps import FRONT_HOST, PATH_HOST, full_name
+from tests.histories.written_paths import SURE, list_written_paths
 
 _ADMINISTRATOR = Visitor(user="admin", roles=(ADMIN,))
 _INVALID = (UNREADABLE, "")
@@ -77,7 +78,10 @@ class Imposed:
         asks = has_block or any(each.get("sso") == "true" for each in written)
         has_mistake = any(each.get("rules") == UNREADABLE for each in written)
         keeps_out = asks or has_mistake or self._has_invalid_sso()
-        return Wish(asks, keeps_out, may_block=has_block or has_mistake)
+        # `routing` checks that a sign blocks only a host without another path.
+        served = self._tenants.served.values()
+        has_sign = any(path.sign == SURE for step in served for path in list_written_paths(step))
+        return Wish(asks, keeps_out, may_block=has_block or has_mistake or has_sign)
 
     def _has_invalid_sso(self):
         return any(

@@ -204,6 +204,7 @@ class Manifests:
 
     def serve(self, step):
         self._install_workloads()
+        self._install_traefik()
         body = path_manifests.make_source(step) if step.paths else None
         self._tenants.served[step.source] = step
         if body is None:

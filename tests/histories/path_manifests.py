@@ -7,6 +7,7 @@ from tests.histories.written_paths import WrittenPath
 _CONDITIONS = {"header": {"headers": [{"name": "x-canary", "value": "1"}]}}
 _CONDITIONS["method"] = {"method": "POST"}
 _MIRROR = {"type": "RequestMirror", "requestMirror": {"backendRef": {"name": "web", "port": 80}}}
+_EXTERNAL = {"type": "ExternalAuth", "externalAuth": {"backendRef": {"name": "auth", "port": 80}}}
 
 
 def make_source(step):
@@ -43,6 +44,10 @@ def _make_rule(written):
         rule["backendRefs"][0]["weight"] = 9
     if written.feature == "mirrored":
         rule["filters"] = [_MIRROR]
+    if written.filter == "external":
+        rule["filters"] = [_EXTERNAL]
+    elif written.filter:
+        rule["filters"] = [filters.name_middleware(written.filter)]
     if written.redirect:
         target = {"path": {"type": "ReplaceFullPath", "replaceFullPath": written.redirect}}
         rule["filters"] = [{"type": "RequestRedirect", "requestRedirect": target}]

@@ -6,6 +6,8 @@
 3. Nothing answers a rule without backends, a redirect that may hide something, or no path.
 4. A run that closes a live path for a rule that Pangolin cannot express is not green.
 5. If the resource is deleted, the host returns as it was, or the run is not green.
+6. Without a login, a sure sign closes its path, and the run that does so is not green. An unclear
+   one closes a new path. A live one keeps its Services, and no run is green. Other paths serve.
 """
 
 import re
@@ -14,7 +16,7 @@ from typing import NamedTuple
 from tests.histories.asks import UNREADABLE
 from tests.histories.guests import INVARIANT
 from tests.histories.steps import PATH_HOST, full_name
-from tests.histories.written_paths import WrittenPath, choose_winner
+from tests.histories.written_paths import HARMLESS, SURE, choose_winner, list_written_paths
 
 _NAME = full_name(PATH_HOST)
 _FOLDERS = ("/app", "/app/admin", "/api", "/admin", "/.well-known/dav")
@@ -30,11 +32,13 @@ class Routers(NamedTuple):
     Attributes:
         answers: The Services that get each of the `PROBES`, were the host not blocked.
         by_path: The Services of each router, by its path and whether that is exact.
+        is_public: Whether strangers get past its login and its block.
     """
 
     answers: dict
     by_path: dict
     is_blocked: bool
+    is_public: bool
 
 
 class Routing:
@@ -44,7 +48,7 @@ class Routing:
         self._server, self._tenants, self._referee = server, tenants, referee
         self._before = self._read_routers()
         # The answers that the last complete run has left, if all runs since were complete.
-        self._deployed = {}
+        self._deployed, self._last_served = {}, {}
 
     def deploying(self, _offers):
         self._before = self._read_routers()
@@ -61,6 +65,7 @@ class Routing:
             found = [*self._check_probes(result, written, now), *self._check_losses(result, now)]
             found = [(symptom, f"{detail}, with {now.by_path}") for symptom, detail in found]
             self._referee.report(INVARIANT, PATH_HOST, found)
+        self._last_served = now.by_path or self._last_served
         if not (is_done and written):
             self._deployed = {}
         elif now.by_path:
@@ -74,14 +79,15 @@ class Routing:
             first = max(matching, key=lambda route: (route.priority, len(route.rule)), default=None)
             answers[probe] = _list_services(first) if first else _NOBODY
         by_path = {_parse_router_path(route.rule): _list_services(route) for route in routes}
-        return Routers(answers, by_path, any(route.access == "blocked" for route in routes))
+        levels = {route.gate.access for route in routes}
+        return Routers(answers, by_path, "blocked" in levels, "open" in levels)
 
     def _list_written(self):
         """Return the paths of all sources, the oldest source first."""
         written = []
         for step in self._tenants.served.values():
             is_stopped = any(step.annotations.get(key) == UNREADABLE for key in _STOPPING)
-            written += (WrittenPath.parse(it)._replace(is_stopped=is_stopped) for it in step.paths)
+            written += (path._replace(is_stopped=is_stopped) for path in list_written_paths(step))
         return written
 
     def _select_counting(self, written):
@@ -109,11 +115,42 @@ class Routing:
                     least, old = self._find_bounds(path, probe, is_held=is_held)
                     most = old | most if is_held and not path.waits(existing) else old
                     self._referee.met["a path waits"] += 1
+            if path and (sign := self._find_sign(path, written)):
+                self._referee.met["a sign counts at a path"] += 1
+                least, most = self._bound_by_sign(path, sign, least, now)
+                yield from self._check_sign(result, path, sign, now)
             if not now.is_blocked and got - most:
                 yield "a request reaches a Service that it must not", f"{probe} at {sorted(got)}"
             is_down = now.is_blocked or not now.by_path
             if (least and not may_be_down) if is_down else least - got:
                 yield "a request does not reach its Service", f"{probe} and {sorted(least)}"
+
+    def _find_sign(self, path, written):
+        """Return the class of the strongest sign at a path, unless the annotations have a login."""
+        if any("sso" in step.annotations for step in self._tenants.served.values()):
+            return HARMLESS
+        signs = (other.sign for other in written if other.key == path.key and other.services)
+        return max(signs, default=HARMLESS)
+
+    def _bound_by_sign(self, path, sign, least, now):
+        """Return the Services that must answer a path with a sign, and those that may."""
+        before = self._before
+        own = before.by_path.get(path.key, _NOBODY)
+        if sign == SURE and now.is_public:
+            return _NOBODY, _NOBODY
+        if not before.by_path:
+            # A lost host may return as it was.
+            return _NOBODY, self._last_served.get(path.key, _NOBODY)
+        stays = not before.is_blocked and set(path.services) <= own
+        return least & own if stays else _NOBODY, own
+
+    def _check_sign(self, result, path, sign, now):
+        is_served = bool(now.by_path.get(path.key))
+        if result.code == 0 and is_served and now.is_public:
+            yield "strangers get past a sign in a green run", path.path
+        was_open = self._before.is_public and self._before.by_path.get(path.key)
+        if result.code == 0 and sign == SURE and was_open and path.services and not is_served:
+            yield "a sign closes a live path in a green run", path.path
 
     def _find_bounds(self, path, probe, *, is_held):
         """Return the Services that must answer a request of a waiting path, and those that may."""

@@ -66,6 +66,8 @@ class Grant(NamedTuple):
             return True  # a plain stack reads them only to review files
         if self.resource == "endpointslices":
             return True  # only explanations read them
+        if self.resource == "middlewares":
+            return True  # an unread one counts as unclear
         return self.resource == "namespaces" and not self.name
 
     def permission(self, namespace: str) -> Permission:

@@ -214,7 +214,9 @@ CHANGES = {
     "login ends": edit_annotations(SSO),
     "login and block end": edit_annotations(SSO | {"block_access": "true"}),
     "block ends before a login": edit_annotations(SSO | {"block_access": "true"}, **SSO),
-    "rules replace a login": edit_annotations(SSO, rules=f"- pass cidr {LAN}\n- deny path /*"),
+    "rules replace a login": edit_annotations(
+        SSO, rules=f"pass cidr {LAN}, deny cidr 0.0.0.0/0, deny cidr ::/0"
+    ),
     "more members": edit_annotations(
         {"sso_roles": "Devs"}, sso_roles="Devs, Ops", sso_users="ada@example.org"
     ),
@@ -227,8 +229,8 @@ CHANGES = {
         SSO | {"rules": "deny path /admin/*"}, **SSO, rules="allow path /api/*"
     ),
     "swapped rules": edit_annotations(
-        {"rules": f"- deny path /admin/*\n- allow cidr {LAN}"},
-        rules=f"- allow cidr {LAN}\n- deny path /admin/*",
+        {"rules": f"- deny path /admin/*\n- allow cidr {LAN}\n- deny path /debug"},
+        rules=f"- allow cidr {LAN}\n- deny path /admin/*\n- deny path /debug",
     ),
     "no longer private": edit_annotations(PRIVATE, **SSO),
     "private in place of a password": edit_annotations(CREDENTIALS, **PRIVATE),

@@ -5,6 +5,7 @@ apps:
   - {apiGroups: [networking.k8s.io], resources: [ingresses], verbs: {{ $read }}}
   - {apiGroups: [""], resources: [services], verbs: {{ $read }}}
   - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list]}
+  - {apiGroups: [traefik.io, traefik.containo.us], resources: [middlewares], verbs: [list]}
   - {apiGroups: [""], resources: [namespaces], verbs: [get]}
   {{- if ne . "preview" }}
   - apiGroups: [tunnel.pangolin.io]

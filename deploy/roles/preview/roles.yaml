@@ -27,6 +27,10 @@ rules:
   - apiGroups: ["discovery.k8s.io"]
     resources: [endpointslices]
     verbs: [list]
+  # Whether a Middleware that an Ingress names is a protection.
+  - apiGroups: ["traefik.io", "traefik.containo.us"]
+    resources: [middlewares]
+    verbs: [list]
   # Whether the namespace is being deleted, if pic:namespaces lists it.
   - apiGroups: [""]
     resources: [namespaces]

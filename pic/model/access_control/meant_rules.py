@@ -30,9 +30,11 @@ def select_written_rules(rules: Rules) -> Rules:
 def with_meant_rules(written: Rules) -> Rules:
     """Return a written list with each meant rule that has a place with a proof."""
     rules = written
+    last_added: dict[AccessRule, AccessRule] = {}
     for rule, meant in find_open_folders(written):
         if meant not in rules:
-            rules = _insert_rule(replace(meant, is_added=True), rules, after=rule)
+            rules = _insert_rule(replace(meant, is_added=True), rules, last_added.get(rule, rule))
+            last_added |= {rule: meant} if meant in rules else {}
     if lacks_ipv6_ending(written):
         rules = (*rules, replace(DENY_IPV6, is_added=True))
     if ends_by_denying_every_path(written):

@@ -44,9 +44,20 @@ def find_doubts(rules: Rules, *, has_login: bool) -> Iterator[RuleDoubt]:
     written = meant_rules.select_written_rules(rules)
     if has_login:
         yield from _find_skipped_login(written)
-    yield from find_unreliable_rules(written, has_login=has_login)
+    for doubt in find_unreliable_rules(written, has_login=has_login):
+        yield _with_added_paths(doubt, rules)
     yield from _find_seeming_folders(rules)
     yield from _find_seeming_endings(rules)
+
+
+def _with_added_paths(doubt: RuleDoubt, rules: Rules) -> RuleDoubt:
+    """Return a doubt about a path with separators, with the rules that pic has added for it."""
+    parts = meant_rules.split_paths(doubt.rules[0])
+    added = [rule for rule in rules if rule.is_added and rule in parts]
+    if not (added and meant_rules.has_separator(doubt.rules[0])):
+        return doubt
+    message = f"{doubt.message}. Until then, pic adds {' and '.join(map(str, added))}"
+    return doubt._replace(message=message, added=added[0])
 
 
 def find_missed_denials(rules: Rules, *, has_login: bool, decodes_paths: bool) -> Iterator[Cause]:
@@ -136,23 +147,21 @@ def find_unreliable_rules(rules: Rules, *, has_login: bool) -> Iterator[RuleDoub
 
 
 def _find_seeming_folders(rules: Rules) -> Iterator[RuleDoubt]:
-    """Yield a doubt for each `deny` or `pass` that leaves open a part of what it names."""
+    """Yield a doubt for each `deny` or `pass` that leaves open a part of the folder it names."""
     meant_by_rule: dict[AccessRule, list[AccessRule]] = {}
     for rule, meant in meant_rules.find_open_folders(meant_rules.select_written_rules(rules)):
-        meant_by_rule.setdefault(rule, []).append(meant)
+        if not meant_rules.has_separator(rule):
+            meant_by_rule.setdefault(rule, []).append(meant)
     for rule, all_meant in meant_by_rule.items():
         effect = "refuse" if rule.action == DENY else "require the login for"
         added = [meant for meant in all_meant if meant in rules]
         names = " and ".join(map(str, added or all_meant))
         remedy = f"So pic adds {names}" if added else f"To {effect} those paths, add {names}"
         dot = ", and a dot is only a dot" if "." in rule.value else ""
-        flaw = (
-            f"every path below {all_meant[0].value.removesuffix('/*')}, because a * within a"
-            f" segment ends at the next slash{dot}"
+        message = (
+            f"{rule} does not {effect} every path below {all_meant[0].value.removesuffix('/*')},"
+            f" because a * within a segment ends at the next slash{dot}. {remedy}"
         )
-        if meant_rules.has_separator(rule):
-            flaw = "any of its paths"
-        message = f"{rule} does not {effect} {flaw}. {remedy}"
         yield RuleDoubt((rule,), message, added=next(iter(added), None))
 
 

@@ -109,7 +109,7 @@ def _check_annotations(served: ServedObject, host: HostUnderCheck) -> Iterator[H
         withdrawn = Cause(
             Reason.SHARED_UNAPPROVED,
             f"{served.shown} has opted out, but the proxy serves it to strangers at this host",
-            f"Move it to another host, or deny its paths in {PREFIX}rules",
+            f"Move it to another host, or add a rule such as deny path /PATH* to {PREFIX}rules",
             facts=served.paths,
         )
         yield make_gap(withdrawn.with_source(served.about.title))

@@ -141,6 +141,7 @@ def test_an_answer_that_is_not_the_expected_list_is_an_error(answer: object, kin
 
 ANSWERS: dict[str, object] = {
     IDENTITY: {"metadata": {"uid": "cluster-1"}},
+    "/apis": {"groups": [{"name": "networking.k8s.io"}]},
     f"{NETWORKING}/ingresses#": page("IngressList", "web"),
     f"{CORE}/services#": page("ServiceList", "web"),
     f"{CORE}/namespaces#": page("NamespaceList", "prod"),
@@ -155,6 +156,7 @@ def test_a_snapshot_has_every_kind_that_a_run_needs() -> None:
         {
             "Ingress": named("web"),
             "Service": named("web"),
+            "Middleware": [],
             "PangolinTunnel": [],
             "PangolinOrganization": [],
             "PangolinResource": named("pic-web"),

@@ -44,6 +44,7 @@ class Cluster:
             return {"metadata": {"uid": CLUSTER}}
         bare = path.partition("?")[0]
         kinds = {"ingresses": "Ingress", "services": "Service", "namespaces": "Namespace"}
+        kinds |= {"middlewares": "Middleware"}
         kinds |= {"pangolintunnels": "PangolinTunnel", "pangolinresources": "PangolinResource"}
         kind = kinds.get(bare.rpartition("/")[2], "PangolinOrganization")
         items: list[Any] = []

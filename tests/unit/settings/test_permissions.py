@@ -36,6 +36,8 @@ def test_by_default_a_run_reads_and_writes_in_all_namespaces() -> None:
         "list pangolinresources.tunnel.pangolin.io",
         "list namespaces",
         "list endpointslices.discovery.k8s.io",
+        "list middlewares.traefik.io",
+        "list middlewares.traefik.containo.us",
         "get namespaces",
         "get customresourcedefinitions.apiextensions.k8s.io",
         *writes(),
@@ -67,6 +69,11 @@ def test_narrower_settings_need_fewer_permissions() -> None:
         "get namespaces in b",
         "list endpointslices.discovery.k8s.io in a",
         "list endpointslices.discovery.k8s.io in b",
+        *(
+            f"list middlewares.traefik.{end} in {at}"
+            for end in ("io", "containo.us")
+            for at in "ab"
+        ),
         "get namespaces",
         *writes("a", "b"),
         *(f"{verb} configmaps in t" for verb in ("get", "create", "patch", "delete")),

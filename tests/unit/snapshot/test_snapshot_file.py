@@ -13,7 +13,7 @@ from pic.model.operators import Schema
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import ResourceSchema, Settings, TargetName
 from pic.snapshot import snapshot_file
-from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.assemble import RawSnapshot, make_unlisted_placeholder
 from pic.snapshot.pangolin import SCHEMA_TARGET, SCHEMA_TARGETS
 from tests.support.wording import says
 
@@ -49,6 +49,7 @@ def test_a_file_contains_only_the_name_of_other_managers_and_no_address_of_a_ser
     )
 
     assert written_and_read(raw, AUTO).objects == {
+        "Middleware": [],
         "PangolinResource": [
             {
                 "metadata": {
@@ -97,6 +98,9 @@ OBJECTS = r"""{
 {"metadata": {"namespace": "bb", "name": "b\u00fccher", "annotations": {"pihole.io/hosts": "a"}}},
 {"metadata": {"namespace": "bb", "name": "web"}, "spec": {"rules": [{"host": "a.b"}], "tls": true}}
 ],
+"Middleware": [
+
+],
 "Service": [
 
 ]
@@ -132,7 +136,9 @@ def test_a_written_file_can_be_read(tmp_path: Path) -> None:
 
     raw = snapshot_file.read(str(path), AUTO, io.BytesIO())
 
-    assert raw == RawSnapshot({"Service": [{}], "Ingress": []}, "cluster-1", SCHEMA)
+    # The release that wrote it has not read the Middlewares.
+    unread = {"Middleware": [make_unlisted_placeholder("not in the file")]}
+    assert raw == RawSnapshot({"Service": [{}], "Ingress": [], **unread}, "cluster-1", SCHEMA)
 
 
 @pytest.mark.parametrize(
@@ -218,7 +224,7 @@ def test_a_schema_in_the_settings_wins_over_the_one_in_the_file(
     settings = Settings(resource_schema=setting)
 
     assert written_and_read(RawSnapshot({}, "cluster-1", SCHEMA), settings) == RawSnapshot(
-        {}, "cluster-1", schema
+        {"Middleware": []}, "cluster-1", schema
     )
 
 

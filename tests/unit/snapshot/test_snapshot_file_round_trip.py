@@ -138,6 +138,7 @@ def test_a_value_of_the_wrong_type_keeps_its_type_and_loses_its_content() -> Non
     }
 
     assert written_and_read(RawSnapshot({"PangolinResource": [wrong]}), AUTO).objects == {
+        "Middleware": [],
         "PangolinResource": [
             {
                 "metadata": {
@@ -150,5 +151,5 @@ def test_a_value_of_the_wrong_type_keeps_its_type_and_loses_its_content() -> Non
                 "spec": {"targets": {"": None}, "httpConfig": False, "tunnelRef": {"": None}},
                 "status": {},
             }
-        ]
+        ],
     }

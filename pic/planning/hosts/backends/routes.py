@@ -106,7 +106,7 @@ class Routes:
         written: The paths that Pangolin can match, whether or not their backends are usable.
         unserved: The paths that lose to an equal one, or whose condition leaves them to others.
         closed: Those without a usable backend, each with the reason of its mistake, if it has one.
-        has_unreadable_path: Whether Pangolin cannot match a path, so that pic cannot close it.
+        unreadable: The paths that Pangolin cannot match, and that pic therefore cannot close.
         has_vague_path: Whether a source may hide more requests than pic can close.
     """
 
@@ -120,7 +120,7 @@ class Routes:
     written: list[WrittenPath] = field(default_factory=list)
     unserved: list[WrittenPath] = field(default_factory=list)
     closed: list[tuple[WrittenPath, Reason | None]] = field(default_factory=list)
-    has_unreadable_path: bool = False
+    unreadable: list[tuple[IngressPath, Claim]] = field(default_factory=list)
     has_vague_path: bool = False
     _taken: dict[tuple[str | None, str | None], Ingress] = field(default_factory=dict)
     _expressions: dict[str, int] = field(default_factory=dict)
@@ -180,6 +180,11 @@ class Routes:
         self.notices.add(source, Problem(reason, message, self.host))
 
     @property
+    def has_unreadable_path(self) -> bool:
+        """Whether Pangolin cannot match a path."""
+        return bool(self.unreadable)
+
+    @property
     def flaws(self) -> set[Reason]:
         """Why paths are missing."""
         return {problem.reason for _, problem in self.broken}
@@ -206,7 +211,7 @@ class Routes:
         except paths.UnusablePathError as error:
             reason = Reason.ROUTE_UNSUPPORTED if claim.ingress.route else Reason.INVALID_PATH
             self.record_broken_path(claim.ingress, reason, f"{written} is not usable: {error}")
-            self.has_unreadable_path = True
+            self.unreadable.append((path, claim))
             return
         # The paths of an HTTPRoute have no dialects of other controllers.
         syntax = PathSyntax.PLAIN if claim.ingress.route else match.dialect

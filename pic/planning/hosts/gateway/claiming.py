@@ -634,7 +634,12 @@ def require_whole_hosts(
 
 def _find_mistake(claim: Claim) -> Problem | None:
     obstacles = (path.obstacle for path in claim.paths)
-    return claim.error or claim.path_error or next(filter(None, obstacles), None)
+    filters = (
+        Problem(Reason.FOREIGN_PROTECTION, f"{sign} has no effect in Pangolin")
+        for sign in claim.options.signs
+        if sign.is_of_rule
+    )
+    return claim.error or claim.path_error or next(filter(None, chain(obstacles, filters)), None)
 
 
 def _may_fail_host(claim: Claim, home: str, snapshot: Snapshot) -> bool:

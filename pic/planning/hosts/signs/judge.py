@@ -14,6 +14,7 @@ from typing import NamedTuple
 from pic.core.text import clip_text
 from pic.model import formats
 from pic.model.access_control import rule_paths, stranger_paths
+from pic.model.access_control.access import ALLOW
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.marks import FlagMark
 from pic.model.notices import Problem, Reason
@@ -110,18 +111,21 @@ class SignJudge:
         by_path: dict[int, tuple[WrittenPath | None, list[Sign]]] = {}
         for sign in signs:
             if not lost_annotations.is_replaced_by_rules(sign, self._policy.rules):
-                is_known = self._has_known_paths(claim)
-                for path in self._list_paths(claim, sign) if is_known else [None]:
+                for path in self._list_concerned_paths(claim, sign):
                     by_path.setdefault(id(path), (path, []))[1].append(sign)
         for path, of_path in by_path.values():
             if stranger_paths.can_reach(self._policy, *self._outline_requests(path)):
                 yield _Counted(claim, path, of_path)
 
-    def _has_known_paths(self, claim: Claim) -> bool:
-        """Say whether Pangolin routes the requests of a claim, and pic has read its paths."""
+    def _list_concerned_paths(self, claim: Claim, sign: Sign) -> Iterator[WrittenPath | None]:
+        """Yield the paths that a sign concerns. None stands for those that pic cannot close."""
         if claim.port or self.merged.is_behind_proxy or not claim.has_all_paths:
-            return False
-        return not self.routing.has_unreadable_path or any(self._list_paths(claim, Sign("")))
+            yield None
+            return
+        yield from self._list_paths(claim, sign)
+        unreadable = (path for path, owner in self.routing.unreadable if owner is claim)
+        if any(sign.places is None or path.where in sign.places for path in unreadable):
+            yield None
 
     def _list_paths(self, claim: Claim, sign: Sign) -> Iterator[WrittenPath]:
         """Yield the paths with a backend that a sign of a claim concerns."""
@@ -166,11 +170,25 @@ class SignJudge:
 
     def _is_sure(self, counted: _Counted) -> bool:
         """Say whether the signs at a path close it even if it is live."""
+        if self._has_own_exception(counted):
+            return False
         was_blocked = self.entry is not None and FlagMark.SIGN_BLOCK in self.entry.marks
         return any(
             (sign.strength is Strength.SURE or (sign.is_unread and was_blocked))
             and not lost_annotations.is_declared_public(sign, counted.claim.options)
             for sign in counted.signs
+        )
+
+    def _has_own_exception(self, counted: _Counted) -> bool:
+        """Say whether a path has a login, which its own source lets strangers skip in part.
+
+        To close all of it for a webhook would lock out everyone who logs in.
+        """
+        own, outline = counted.claim.options.policy, self._outline_requests(counted.path)[0]
+        allowing = [rule for rule in self._policy.rules if rule.action == ALLOW]
+        is_own = own.has_login and set(allowing).issubset(own.rules)
+        return is_own and not any(
+            rule.match == "path" and rule_paths.includes(rule.value, outline) for rule in allowing
         )
 
     def _list_signed_paths(self, all_counted: Sequence[_Counted]) -> Iterator[SignedPath]:
@@ -189,6 +207,7 @@ class SignJudge:
             signed = SignedPath(claim.ingress.about, cause, *self._outline_requests(path))
             if path is None:
                 is_whole_host = len(self.merged.claimed.claims) == 1 and not claim.port
+                is_whole_host &= all(sign.places is None for sign in counted.signs)
                 can_block = is_whole_host and not self.merged.is_behind_proxy
                 yield replace(signed, closing=() if can_block and self._is_sure(counted) else None)
             elif path.closing is None or self._is_left_to_others(path):
@@ -210,6 +229,10 @@ class SignJudge:
             if path.closing is None and not self._live.has_path(path) and self._is_answered(path):
                 cause = texts.make_pattern_cause(path.claim, path.path.path)
                 yield SignedPath(path.claim.ingress.about, cause)
+        for unreadable, claim in self.routing.unreadable:
+            if paths.has_pattern([unreadable]) and "/" in self._served_keys:
+                cause = texts.make_pattern_cause(claim, unreadable.path)
+                yield SignedPath(claim.ingress.about, cause)
 
     def _is_answered(self, path: WrittenPath) -> bool:
         """Say whether the backend of another path may get requests that a path is meant for."""
@@ -277,7 +300,12 @@ class SignJudge:
                 return "{} stays public, and keeps its backend"
         is_closable = path is not None and path.closing is not None
         is_closed = is_closable and self.mode is ForeignProtection.HOLD and self._is_sure(counted)
-        return "{} would be public" if is_closed else "{} is public"
+        request = self.merged.protection_request
+        if is_closed or (request and not request.is_met_by(self._policy)):
+            return "{} would be public"
+        return (
+            "strangers reach a part of {}" if self._has_own_exception(counted) else "{} is public"
+        )
 
     def _make_cause(self, of_claim: Sequence[_Counted], *counted: _Counted) -> Cause:
         """Return the cause for the signs at some paths. `of_claim` has all of their source."""

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterator, Sequence
 
 from pic.core import wording
-from pic.core.text import format_first_names
+from pic.core.text import clip_text, format_first_names
 from pic.model.notices import Problem, Reason
 from pic.model.signs import Sign
 from pic.model.troubles import Cause
@@ -11,6 +11,7 @@ from pic.planning.hosts.claims import Claim
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign.foreign_annotations import find_row
 from pic.planning.sources.foreign.lost_annotations import is_declared_public
+from pic.planning.sources.paths import MOST_SHOWN
 
 _SSO = f"{PREFIX}sso"
 FOR_PORTS = (
@@ -34,7 +35,8 @@ def make_cause(
 
 
 def _describe_sign(sign: Sign) -> str:
-    return f"{sign}, which pic cannot find or may not list," if sign.is_unread else str(sign)
+    why = "cannot find or may not list" if sign.middleware else "may not list"
+    return f"{sign}, which pic {why}," if sign.is_unread else str(sign)
 
 
 def _list_facts(sign: Sign) -> Iterator[str]:
@@ -98,8 +100,8 @@ def make_pattern_cause(claim: Claim, pattern: str) -> Cause:
     """Return the cause for a pattern that should be closed, and whose requests a backend gets."""
     cause = Cause(
         Reason.PATH_PATTERN,
-        f"pic cannot close the requests that the pattern {pattern} means",
-        "Write it as a path of the type Prefix, or deny those requests with a rule",
+        f"pic cannot close the requests that the pattern {clip_text(pattern, MOST_SHOWN)} means",
+        "Write it as a path of the type Prefix, or replace it with a rule that denies them",
         facts=(pattern,),
     )
     return cause.with_source(claim.ingress.about.title)

@@ -8,8 +8,9 @@ import pytest
 
 from dev.gateway_api.objects import Object, named, route
 from pic.model.names import INGRESS, SERVICE
+from pic.planning.hosts.signs.texts import FOR_PORTS
 from pic.planning.sources.annotations import PREFIX
-from pic.planning.sources.foreign import balancers, foreign_annotations, lost_annotations
+from pic.planning.sources.foreign import balancers, foreign_annotations
 from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic
 from tests.support.fakes import run_pic
 from tests.support.routes import with_metadata
@@ -105,7 +106,7 @@ def test_each_row_of_the_load_balancers_has_advice_for_a_port(printed: Printed) 
 
     text = printed("load-balancer", [service(annotations, loadBalancerSourceRanges=["10.0.0.0/8"])])
 
-    assert lacking(text, words, advice=lost_annotations.FOR_PORTS) == []
+    assert lacking(text, words, advice=FOR_PORTS) == []
 
 
 @pytest.mark.parametrize(("path", "is_kongs"), [("/a(/|$)(.*)", False), (r"/~/api/v\d+", True)])

@@ -59,7 +59,7 @@ def test_a_final_comma_and_quotes_are_no_part_of_a_path(action: str, text: str) 
 
 @pytest.mark.parametrize("path", ["/tiles/1,2/*", "/a,/b", "/a;", "/*;/*", "/'a'", "/users'"])
 def test_other_punctuation_stays_in_a_path(path: str) -> None:
-    assert lines(f"- deny path {path}") == [f"deny path {path}"]
+    assert lines(f"- allow path {path}") == [f"allow path {path}"]
 
 
 @pytest.mark.parametrize("path", ["/admin/*,", "/'/admin/*'", "/'/admin/*',", "'a'", "/,"])

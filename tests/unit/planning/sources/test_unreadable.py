@@ -66,7 +66,7 @@ def test_files_have_the_other_kinds_only_for_a_stack_with_proxies(world, tmp_pat
     )
     plain = World(sources="ingress", gateways=[])
 
-    for config, counts in ((world.config, [1, 1, 2, 1]), (plain.config, [0, 0, 0, 0])):
+    for config, counts in ((world.config, [1, 1, 2, 1]), (plain.config, [0, 0, 0, 1])):
         it = plan_steps.with_ownership(config, branch.read_offline_snapshot(paths, config.settings))
 
         assert [*map(len, (it.unchosen, it.gateways, it.ingress_routes, it.middlewares))] == counts

@@ -152,12 +152,12 @@ def test_a_host_that_is_blocked_for_an_address_list_is_in_error(stack):
     assert (code, row["access"], row["problems"][0]["link"]) == (6, "blocked", "protection")
 
 
-def test_a_rule_for_every_path_gets_a_warning_until_addresses_are_denied_too(stack):
+def test_a_rule_for_every_path_gets_its_ending_and_may_then_have_it_written(stack):
     rules = "- allow cidr 10.0.0.0/8\n- deny path /*"
     stack.do(*live({"rules": rules}))
     code, document = stack.status()
-    assert (code, [it["reason"] for it in document["warnings"]]) == (0, ["PathRuleEvadable"])
-    assert says(stack.text(), "rules-only", "deny cidr ::/0")
+    assert (code, "warnings" in document) == (0, False)
+    assert "rules-only" in stack.text()
 
     stack.do(*live({"rules": f"{rules}\n- deny cidr 0.0.0.0/0\n- deny cidr ::/0"}))
 

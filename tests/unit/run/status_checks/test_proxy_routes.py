@@ -58,7 +58,7 @@ def test_a_protection_on_the_owners_second_route_is_missing(host, of_host, of_ro
     ("of_host", "of_route"),
     [
         ({}, {}),
-        ({}, {"enabled": "false"}),
+        (SSO, {"enabled": "false"}),
         ({}, {"tunnel_name": ""}),
         ({"sso_roles": "Ops"}, SSO),
         (PASSWORD, PASSWORD),

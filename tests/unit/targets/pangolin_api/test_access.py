@@ -212,8 +212,8 @@ def test_every_annotation_of_access_as_code_is_in_these_tests() -> None:
             "deny ip 10.0.0.1 removed",
         ),
         (
-            {"rules": "- deny ip 10.0.0.1\n- allow cidr 10.0.0.0/8"},
-            {"rules": "- allow cidr 10.0.0.0/8\n- deny ip 10.0.0.1"},
+            {"rules": "- deny ip 10.0.0.1\n- allow cidr 10.0.0.0/8\n- deny path /a"},
+            {"rules": "- allow cidr 10.0.0.0/8\n- deny ip 10.0.0.1\n- deny path /a"},
             "allow cidr 10.0.0.0/8 before deny ip 10.0.0.1",
         ),
     ],

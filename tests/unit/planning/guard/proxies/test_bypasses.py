@@ -34,9 +34,9 @@ def test_a_host_stays_behind_the_login_of_its_proxy(stack, settings, theirs):
     held = stack.held()["weakened"]
     assert says(held["reason"], "red-door")
     assert (stack.up(), stack.up(), stack.route()) == (8, 8, ("open", ADDRESS))
-    # A Middleware that stays on the Ingress protects nothing any more, which fails each run.
+    # A Middleware that stays on the Ingress protects nothing any more, which blocks the host.
     assert [stack.up(acknowledge=held["digest"]), stack.up()] == [6 if theirs else 0] * 2
-    assert stack.route() == ("open", DIRECT)
+    assert stack.route() == ("blocked" if theirs else "open", DIRECT)
 
 
 @pytest.mark.parametrize("cause", ["earlier release", "login since the last run"])

@@ -159,11 +159,11 @@ def test_one_of_two_routes_can_lose_its_login_even_after_a_time_away(stack):
     assert says(stack.notices()[LOST], "red/web2 (/admin)", varying=DIGESTS)
 
 
-@pytest.mark.parametrize("successor", ["check", "oidc"])
-def test_a_replaced_login_is_not_lost_but_its_successor_can_be(stack, successor):
+@pytest.mark.parametrize(("successor", "code"), [("check", 0), ("oidc", 6)])
+def test_a_replaced_login_is_not_lost_but_its_successor_can_be(stack, successor, code):
     stack.settings["foreignProtection"] = "hold"
     stack.exposed(theirs=behind(successor))
-    assert (stack.up(), stack.up(), stack.route()) == (0, 0, OPEN)
+    assert (stack.up(), stack.up(), stack.route()) == (code, code, OPEN)
 
     stack.exposed()
     assert f"red-{successor}" in stack.held()["weakened"]["reason"]

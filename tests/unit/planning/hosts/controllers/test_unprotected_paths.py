@@ -14,6 +14,8 @@ from tests.support.wording import says
 ADMIN = route(rule("/admin"), key="apps/admin")
 TARGETS = [{"kind": "HTTPRoute", "name": "admin"}]
 POLICY = named("SecurityPolicy", "apps/guard", {"targetRefs": TARGETS, "oidc": {"clientID": "a"}})
+DENYING = {"defaultAction": "Allow", "rules": [{"action": "Deny"}]}
+DENY_LIST = named("SecurityPolicy", "apps/guard", {"targetRefs": TARGETS, "authorization": DENYING})
 
 
 @pytest.mark.parametrize("setting", ["", "hold"])
@@ -31,12 +33,12 @@ def test_a_protected_route_does_not_join_but_closings_arrive(setting):
 
 @pytest.mark.parametrize("setting", ["", "hold"])
 def test_a_served_route_stays_and_lets_others_change_but_does_not_grow(setting):
-    world = World(foreignProtection="warn").deploy(gateway(), route(), ADMIN, POLICY)
+    world = World(foreignProtection="warn").deploy(gateway(), route(), ADMIN, DENY_LIST)
     world.values["foreignProtection"] = setting
     grown = route(rule("/admin"), rule("/more"), key="apps/admin")
 
-    assert world.see(gateway(), route(rule("/new")), ADMIN, POLICY) == EXPOSED
-    assert world.see(gateway(), route(), grown, POLICY) == HELD
+    assert world.see(gateway(), route(rule("/new")), ADMIN, DENY_LIST) == EXPOSED
+    assert world.see(gateway(), route(), grown, DENY_LIST) == HELD
 
 
 def at(path, **annotations):
@@ -59,9 +61,9 @@ def test_an_ingress_does_not_join_a_host_in_pangolin_itself(tmp_path):
         assert deployed(at("/"), **hold) == (1, False)
         assert [deployed(at("/"), admin, **hold) for _ in range(2)] == [(1, False)] * 2
         assert deployed(at("/"), admin, foreign_protection=ForeignProtection.WARN) == (2, False)
-        assert deployed(at("/"), admin, **hold) == (2, False)
-        assert [route.gate.access for route in stack.server.routes] == ["blocked"] * 2
-        assert deployed(at("/"), admin, at("/new"), **hold) == (3, False)
+        assert deployed(at("/"), admin, **hold) == (1, False)
+        assert {route.gate.access for route in stack.server.routes} == {"open"}
+        assert deployed(at("/"), admin, at("/new"), **hold) == (2, False)
 
 
 def test_leaving_a_proxy_can_be_approved():
@@ -77,7 +79,7 @@ def test_leaving_a_proxy_can_be_approved():
         digest = stack.held()["weakened"]["digest"]
         assert (stack.up(), stack.up(), stack.route()) == (8, 8, ("open", ADDRESS))
         assert (stack.up(acknowledge=digest), stack.up()) == (6, 6)  # It still has the Middleware.
-        assert stack.route() == ("open", "http://web.red.svc.cluster.local:80")
+        assert stack.route() == ("blocked", "http://web.red.svc.cluster.local:80")
 
 
 def test_a_host_stays_behind_its_gateway_when_the_target_changes():

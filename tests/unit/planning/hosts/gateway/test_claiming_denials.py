@@ -40,7 +40,7 @@ def planned(world, defaults, *routes):
         ({"rules": CN}, [RU, CN]),
         ({"sso": "true", "rules": APP}, [RU, APP]),
         ({"whitelist_emails": "a@example.org", "rules": f"{APP}, {RU}"}, [RU, APP]),
-        ({"rules": "allow country RU"}, [RU, "allow country RU"]),
+        ({"sso": "true", "rules": "allow country RU"}, [RU, "allow country RU"]),
         ({"rules": ", ".join(OFFICE)}, [RU, *OFFICE]),
     ],
 )

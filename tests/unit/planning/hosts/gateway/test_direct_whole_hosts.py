@@ -45,12 +45,10 @@ def test_a_rule_that_is_lost_holds_the_whole_host(rules: list[Object], other: Ob
 def test_each_source_learns_which_field_holds_its_host() -> None:
     world = World()
 
-    world.see(gateway(), route(), route(rule("/a"), GUARDED, key="apps/admin"))
+    world.see(gateway(), route(), route(rule("/a"), filtered("CORS", "/admin"), key="apps/admin"))
 
     assert [reason for _, reason in world.reasons] == ["RouteUnsupported"] * 2
-    assert says(
-        world.notices, "spec.rules[1].filters[0]", "ExternalAuth", "apps/admin", "pic:gateways"
-    )
+    assert says(world.notices, "spec.rules[1].filters[0]", "CORS", "apps/admin", "pic:gateways")
 
 
 @pytest.mark.parametrize("target", ["pangolin", "pangolin-api"])

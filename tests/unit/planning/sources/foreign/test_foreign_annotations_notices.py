@@ -2,60 +2,39 @@
 
 import pytest
 
-from pic.model.notices import Misplaced, Problem, Reason
-from pic.planning.sources.annotations import MOST_KEYS, NO_OPTIONS, IngressOptions
+from pic.model.notices import Problem, Reason
+from pic.planning.sources.annotations import MOST_KEYS
 from pic.planning.sources.foreign.foreign_annotations import read
 from pic.planning.sources.foreign.lost_annotations import (
     make_no_effect_remark,
-    make_unprotected_warning,
-    select_unreplaced_protections,
 )
-from tests.support.tenants import ingress
+from tests.support.routes import World, ingress, with_metadata
 from tests.support.wording import says
 
 NGINX = "nginx.ingress.kubernetes.io/"
 SSO = "pangolin.ingress.k8s.io/sso"
 
 
+def warn_of(annotations):
+    world = World()
+    world.see(with_metadata(ingress(), annotations=annotations))
+    return next(it.message for it in world.plan.notices if it.reason is Reason.FOREIGN_PROTECTION)
+
+
 def test_a_warning_names_the_annotations_and_the_ways_out() -> None:
-    others = read({f"{NGINX}auth-url": "x", f"{NGINX}auth-type": "basic", f"{NGINX}app-root": "/a"})
+    keys = {f"{NGINX}auth-url": "x", f"{NGINX}auth-type": "basic"}
 
-    keys = select_unreplaced_protections(others, NO_OPTIONS, {})
+    message = warn_of(keys | {f"{NGINX}app-root": "/a"})
 
-    assert keys == (Misplaced(f"{NGINX}auth-type"), Misplaced(f"{NGINX}auth-url"))
-    problem = make_unprotected_warning(
-        "a.example.com",
-        ingress("a.example.com"),
-        IngressOptions(foreign_protection=keys),
-        hold=False,
-    )
-    assert problem == Problem(Reason.FOREIGN_PROTECTION, problem.message, "a.example.com")
-    assert says(problem.message, *keys, SSO, "pangolin.ingress.k8s.io/basic-auth-secret-ref")
-
-
-def test_a_held_host_is_said_not_to_be_exposed() -> None:
-    problem = make_unprotected_warning(
-        "a.example.com",
-        ingress("a.example.com"),
-        IngressOptions(foreign_protection=[Misplaced(f"{NGINX}auth-url")]),
-        hold=True,
-    )
-
-    assert says(problem.message, f"{NGINX}auth-url", SSO)
+    assert says(message, *keys, SSO, "pangolin.ingress.k8s.io/basic-auth-secret-ref")
+    assert "app-root" not in message
 
 
 def test_a_warning_names_a_bounded_number_of_annotations() -> None:
-    keys = [f"a/{number:02}" for number in range(MOST_KEYS + 3)]
+    message = warn_of({f"a/auth-{number:02}": "x" for number in range(MOST_KEYS + 3)})
 
-    problem = make_unprotected_warning(
-        "a.org",
-        ingress("a.org"),
-        IngressOptions(foreign_protection=tuple(map(Misplaced, keys))),
-        hold=False,
-    )
-
-    assert says(problem.message, "a/09", 3)
-    assert "a/10" not in problem.message
+    assert says(message, "a/auth-09", 3)
+    assert "a/auth-10" not in message
 
 
 def test_one_remark_says_what_happens_here_in_place_of_each_annotation() -> None:
