@@ -58,7 +58,6 @@ class RequestedAccess(NamedTuple):
         no_sso: Whether a source has `sso: "false"`.
         unsure_signs: What may ask for a protection that pic does not apply, and is too vague to
             block the host for. Each fails the status while the host is public.
-        signed_paths: The live paths that rely on a protection of another controller.
     """
 
     policy: AccessPolicy
@@ -66,7 +65,6 @@ class RequestedAccess(NamedTuple):
     is_complete: bool = True
     no_sso: bool = False
     unsure_signs: tuple[Cause, ...] = ()
-    signed_paths: tuple[SignedPath, ...] = ()
 
 
 class ProtectionRequest(NamedTuple):
@@ -160,6 +158,7 @@ class Desired:
         claimants: Who wins each claimed host.
         unclear_requirements: The hosts whose `require-login` is only invalid or misspelt.
         invalid_sso: The mistakes of each claimed host whose `sso` is neither true nor false.
+        signed_paths: The live paths that rely on another controller's protection, by host.
         excused_signs: As in `HostEntry`, for each host that has a resource.
         narrowers: One for the target of the hosts; empty if there is none, or it has not answered.
     """
@@ -195,6 +194,7 @@ class Desired:
     claimants: Mapping[str, Claimants] = frozendict()
     unclear_requirements: frozenset[str] = frozenset()
     invalid_sso: Mapping[str, tuple[Cause, ...]] = frozendict()
+    signed_paths: Mapping[str, Sequence[SignedPath]] = frozendict()
     excused_signs: Mapping[str, tuple[str, ...]] = frozendict()
     narrowers: tuple[HostNarrower, ...] = field(default=(), compare=False, repr=False)
 

@@ -182,6 +182,14 @@ def test_a_deleted_host_returns_as_it_was(host, sign, served):
     assert (host.job().code, answers(host)) == (code, (WEB, served))
 
 
+def test_a_deleted_host_returns_with_its_accepted_finding(host):
+    host.change({}, {"bare": DENY_LIST})
+    accept(host)
+    dashboard.remove(host.server, HOST)
+
+    assert (list_codes(host), host.answer()) == ([OK, OK], WEB)
+
+
 def test_a_live_path_with_an_unclear_sign_gets_no_other_backend(host):
     deploy_two_sources(host)
     host.write({"/admin": "docs", "/more": "docs"}, "admin", bare=DENY_LIST)

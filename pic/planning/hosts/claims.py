@@ -18,6 +18,7 @@ from pic.model.notices import Notice, Problem, Reason, Stop
 from pic.model.operators import Organization
 from pic.model.ports import HostOrPort
 from pic.model.resources import LiveResource, Resource
+from pic.model.signs import SignedPath
 from pic.model.snapshot import Unreadable
 from pic.model.spec import TunnelRef
 from pic.model.troubles import Cause
@@ -325,7 +326,7 @@ class MergedHost:
         is_behind_proxy: Whether the host leads to an ingress controller or a Gateway.
         protection_request: Who asks to keep strangers out; None if the host may be public.
         list_block: The warning that `resource` is blocked for an address list of its proxy.
-        excused_signs: As in `HostEntry`.
+        signed_paths: As in `Desired`, like `excused_signs`.
     """
 
     claimed: ClaimedHost
@@ -335,6 +336,7 @@ class MergedHost:
     is_behind_proxy: bool = False
     protection_request: ProtectionRequest | None = None
     list_block: Notice | None = None
+    signed_paths: Sequence[SignedPath] = ()
     excused_signs: tuple[str, ...] = ()
 
     def with_obstacle(self, problem: Problem, resource: Resource | None) -> MergedHost:

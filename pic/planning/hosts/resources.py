@@ -250,6 +250,11 @@ def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
             for claimed in claimed_hosts
             if any(options.invalid_sso for options in claimed.options)
         },
+        signed_paths={
+            merged.claimed.host: merged.signed_paths
+            for merged in hosts
+            if merged.resource and merged.signed_paths
+        },
         excused_signs={
             merged.claimed.host: merged.excused_signs for merged in hosts if merged.resource
         },

@@ -43,6 +43,7 @@ class WrittenAccessReader:
         desired = context.log.desired
         self._desired_resources = {resource.host: resource for resource in desired.resources}
         self._requested_access = desired.requested_access
+        self._signed_paths = desired.signed_paths
         self._behind_proxy = desired.behind_proxy
         self.request = PlanRequest(
             context.snapshot, context.settings, context.config.label, self.memory
@@ -132,18 +133,22 @@ class WrittenAccessReader:
     def _list_unmet_signs(self, live: LiveResource) -> Sequence[Cause]:
         """Return the signs of a protection that pic does not apply, where strangers get in."""
         requested = self._requested_access.get(live.key)
-        if requested is None:
-            return ()
         is_public = measure_coverage(live.policy) is Coverage.NONE
-        signs = list(requested.unsure_signs if is_public else ())
+        signs = list(requested.unsure_signs if requested and is_public else ())
         entry = self.memory.register.hosts.get(live.host)
         # The proxy goes on applying its own protections until the host has left it.
         is_leaving = entry and entry.proxy and live.host not in self._behind_proxy
-        if requested.signed_paths and not is_leaving:
+        # While its move is held, the signs of the new namespace do not count.
+        desired = self._desired_resources.get(live.host)
+        if desired and desired.key == live.key and not is_leaving:
+            signs += self._list_open_paths(live)
+        return signs
+
+    def _list_open_paths(self, live: LiveResource) -> Iterator[Cause]:
+        if signed_paths := self._signed_paths.get(live.host):
             backends = live.spec.targets
             serving = paths.index_serving_backends(backends) if live.routing.is_read else None
-            signs += (it.cause for it in requested.signed_paths if it.is_open(live.policy, serving))
-        return signs
+            yield from (path.cause for path in signed_paths if path.is_open(live.policy, serving))
 
     def _list_missed_denials(self, asked: AccessPolicy, live: LiveResource) -> list[Cause]:
         if not asked.rules:

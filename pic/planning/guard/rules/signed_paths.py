@@ -48,8 +48,8 @@ def close_signed_paths(case: HostCase, fate: Fate) -> Fate:
 def _find_paths_to_close(
     case: HostCase, host: HostSubject, planned: Resource, resource: Resource
 ) -> list[SignedPath]:
-    requested = case.run.desired.requested_access.get(planned.key)
-    sure = [it for it in requested.signed_paths if it.closing is not None] if requested else []
+    signed_paths = case.run.desired.signed_paths.get(case.name, ())
+    sure = [signed for signed in signed_paths if signed.closing is not None]
     # While its move is held, the signs of the new namespace do not count. And a proxy goes on
     # applying its own protections while the host leads there.
     if not sure or (resource.kept and (host.entry.proxy or host.is_moved_by(planned))):

@@ -74,10 +74,8 @@ class SignJudge:
             excuse = excuses.excuse_signs(claim, self._select_excusable(claim, signs), self._stored)
             hashes.update(excuse.hashes)
             counted += self._count_signs(claim, [it for it in signs if it not in excuse.signs])
-        merged = replace(self.merged, excused_signs=tuple(sorted(hashes)))
-        if merged.requested:
-            signed = (*self._list_signed_paths(counted), *self._list_open_patterns())
-            merged = replace(merged, requested=merged.requested._replace(signed_paths=signed))
+        signed = (*self._list_signed_paths(counted), *self._list_open_patterns())
+        merged = replace(self.merged, signed_paths=signed, excused_signs=tuple(sorted(hashes)))
         return self._restrain_paths(merged, counted)
 
     def _look_up_signs(self, claim: Claim) -> list[Sign]:
@@ -301,7 +299,9 @@ class SignJudge:
         is_closable = path is not None and path.closing is not None
         is_closed = is_closable and self.mode is ForeignProtection.HOLD and self._is_sure(counted)
         request = self.merged.protection_request
-        if is_closed or (request and not request.is_met_by(self._policy)):
+        if is_closed:
+            return "pic closes {} unless a login keeps strangers out"
+        if request and not request.is_met_by(self._policy):
             return "{} would be public"
         return (
             "strangers reach a part of {}" if self._has_own_exception(counted) else "{} is public"

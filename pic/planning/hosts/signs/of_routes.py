@@ -41,7 +41,7 @@ def list_rule_signs(route: HttpRoute) -> Iterator[Sign]:
                 yield replace(sign, middleware=format_middleware_name(extension))
             elif (extension.group, extension.kind) != ENVOY_ROUTE_FILTER:
                 unknown = Filter(FilterKind.UNKNOWN, extension.title)
-                yield replace(sign, key=extension.title, filters=(unknown,))
+                yield replace(sign, key=f"ExtensionRef to {extension.title}", filters=(unknown,))
 
 
 def list_gateway_signs(

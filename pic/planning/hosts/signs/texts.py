@@ -5,7 +5,8 @@ from collections.abc import Collection, Iterator, Sequence
 from pic.core import wording
 from pic.core.text import clip_text, format_first_names
 from pic.model.notices import Problem, Reason
-from pic.model.signs import Sign
+from pic.model.proxies import FilterKind
+from pic.model.signs import Sign, classify_filter
 from pic.model.troubles import Cause
 from pic.planning.hosts.claims import Claim
 from pic.planning.sources.annotations import PREFIX
@@ -14,6 +15,11 @@ from pic.planning.sources.foreign.lost_annotations import is_declared_public
 from pic.planning.sources.paths import MOST_SHOWN
 
 _SSO = f"{PREFIX}sso"
+_CHECKS = {
+    FilterKind.LOGIN: "asks for a password",
+    FilterKind.EXTERNAL_CHECK: "lets another service decide who gets in",
+    FilterKind.ADDRESS_LIST: "allows only some addresses",
+}
 FOR_PORTS = (
     f"pic cannot limit who connects to a port. Take the port off the list, or set {_SSO} to false"
     " on the Service if everyone may connect"
@@ -35,8 +41,11 @@ def make_cause(
 
 
 def _describe_sign(sign: Sign) -> str:
-    why = "cannot find or may not list" if sign.middleware else "may not list"
-    return f"{sign}, which pic {why}," if sign.is_unread else str(sign)
+    """Name a sign. The name of a Middleware does not say what it does, so that follows."""
+    if not sign.middleware:
+        return f"{sign}, which pic may not list," if sign.is_unread else sign.name
+    strongest = max(sign.filters, key=classify_filter)
+    return f"{sign}, which {_CHECKS.get(strongest.kind, strongest.detail)},"
 
 
 def _list_facts(sign: Sign) -> Iterator[str]:
@@ -57,12 +66,14 @@ def _advise(claim: Claim, signs: Sequence[Sign], paths: str, *, has_login: bool)
     if claim.port:
         return f"To fix this, {removal} if everyone may connect" if ours or is_later else FOR_PORTS
     if has_login:
-        return f"A rule lets strangers skip the login there. Narrow that rule, or {removal}"
+        return f"An allow rule lets strangers skip the login at {paths}. Narrow it, or {removal}"
     way_to_open = removal if ours or is_later else "to false"
-    fix = f"Set {_SSO} to true to require a login, or {way_to_open} to make {paths} public"
+    login = "a login" if paths == describe_paths(()) else "a login for the whole host"
+    fix = f"Set {_SSO} to true to require {login}, or {way_to_open} to make {paths} public"
     if any(sign.is_unread for sign in signs):
+        permissions = f"{wording.format_command('help')} permissions"
         fix += (
-            f". If it is harmless, let pic list it ({wording.format_command('help')} permissions)"
+            f". If it is harmless, check that it exists, and that pic may list it ({permissions})"
         )
     matches = filter(None, (find_row(sign.key) for sign in signs))
     # `closest` names a feature of pic that is nearer to the lost protection than a login.
