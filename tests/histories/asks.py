@@ -37,7 +37,12 @@ RESERVED = (
 )
 _KEEPING_OUT = ("list", "login", "check")
 _LISTS = {"sso-roles": "roles", "sso-users": "users"}
-_SEEMING_FOLDERS = (("DROP", "PATH", "/admin*"), ("DROP", "PATH", "/admin/.*"))
+# What a denial plainly means beyond what Pangolin makes of it.
+_MEANT_PATHS = {
+    ("DROP", "PATH", "/admin*"): ("/admin/*", "/admin*/*"),
+    ("DROP", "PATH", "/admin/.*"): ("/admin/*",),
+}
+_EVERY_ADDRESS = (("DROP", "CIDR", "0.0.0.0/0"), ("DROP", "CIDR", "::/0"))
 _ACTIONS = {"allow": "ACCEPT", "deny": "DROP", "pass": "PASS"}
 
 
@@ -87,12 +92,13 @@ def _only_allows_addresses(rules):
 
 
 def _read_rules(value):
-    """Return the rules of an annotation, with the one for a folder that a denial plainly means."""
+    """Return the rules of an annotation, with those that its denials plainly mean."""
     rules = []
     for written in map(rule, value.splitlines()):
         rules.append(written)
-        if written in _SEEMING_FOLDERS:
-            rules.append(("DROP", "PATH", "/admin/*"))
+        rules.extend(("DROP", "PATH", path) for path in _MEANT_PATHS.get(written, ()))
+    if rules[-1:] == [("DROP", "PATH", "/*")]:
+        rules.extend(_EVERY_ADDRESS)
     return tuple(dict.fromkeys(rules))
 
 

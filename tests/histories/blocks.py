@@ -126,7 +126,7 @@ class Blocks:
     def _check_block(self, case, sight):
         (ask,), door = case.asks, case.live(sight).door
         is_warned = case.settings.get("foreignProtection") == "warn"
-        has_sure_sign = ask.has_foreign_key and ask.exposes_filtered and not is_warned
+        has_sure_sign = ask.exposes_filtered and not is_warned
         if has_sure_sign and door == OPEN and not ask.is_flawed:
             yield "a host with another controller's login stays public", f"{ask} at {sight}"
         if not door.blocked:

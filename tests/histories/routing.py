@@ -136,7 +136,7 @@ class Routing:
         """Return the Services that must answer a path with a sign, and those that may."""
         before = self._before
         own = before.by_path.get(path.key, _NOBODY)
-        if sign == SURE and now.is_public:
+        if sign == SURE and (now.is_public or now.is_blocked):
             return _NOBODY, _NOBODY
         if not before.by_path:
             # A lost host may return as it was.

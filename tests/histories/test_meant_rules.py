@@ -67,7 +67,7 @@ def test_no_added_pass_opens_a_folder(app):
 
 def test_pic_guesses_no_wildcard_and_trusts_a_pangolin_that_decodes_rules():
     with visited_host() as app:
-        app.write(rules="deny path /caf%C3%A9/*, deny path /.*")
+        app.write(rules="deny path /caf%C3%A9/*, deny path /.*/*")
 
         assert app.job().code == OK
         assert (app.admits("/cafeteria/x"), app.admits("/.env")) == (True, False)
@@ -102,6 +102,12 @@ def test_a_standing_doubt_holds_no_other_explicit_edit(app):
     ],
 )
 def test_a_deny_that_still_misses_its_meaning_fails(app, rules, named, corrected):
+    app.write(sso="true", rules=rules)
+    app.job()
+    # Only the check after a deployment knows whether this Pangolin decodes paths.
+    assert app.id is None or "%" in rules
+    app.write(sso="true", rules="allow path /api/*" if "allow" in rules else "[]")
+    app.deploy()
     app.write(sso="true", rules=rules)
 
     runs = [app.job(), app.job()]

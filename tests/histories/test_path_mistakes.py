@@ -177,7 +177,7 @@ def test_a_new_host_is_refused_if_a_waiting_path_means_more_than_pic_can_close(
     app, service, mistake
 ):
     app.write()
-    app.write({"/admin(/|$)(.*)": service}, "second", **mistake)
+    app.write({"/(.*)": service}, "second", **mistake)
 
     app.job()
 

@@ -3,7 +3,7 @@
 import pytest
 
 from pic.planning.hosts import reached
-from pic.planning.hosts.foreign_protection import ForeignProtectionCheck
+from pic.planning.hosts.signs.judge import SignJudge
 from tests.histories import replaying
 from tests.histories.steps import (
     CLUSTER_ADDRESS,
@@ -65,18 +65,18 @@ def symptoms(history, misled):
 
 
 @pytest.mark.parametrize("way", [{}, {"route": "routes"}], ids=["Ingress", "HTTPRoute"])
-def test_by_default_only_a_new_host_is_refused_for_a_login_that_nothing_applies(way):
+def test_by_default_no_host_is_public_with_a_login_that_nothing_applies(way):
     protected = [Apply("red/c"), Filter("red/a", "login"), Apply("red/a", **way), Up()]
     warned = [Set({"foreignProtection": "warn"}), Up()]
     unset = [Set({"foreignProtection": None}), Up()]
 
-    refused, exposed, staying = answers(protected, warned, unset)
+    reached = answers(protected, warned, unset)
 
-    assert (refused != "open", exposed, staying) == (True, "open", "open")
+    assert [answer == "open" for answer in reached] == [False, True, False]
 
 
 def test_the_referee_notices_a_new_host_without_its_login(monkeypatch):
-    monkeypatch.setattr(ForeignProtectionCheck, "check_host", lambda _, merged: merged)
+    monkeypatch.setattr(SignJudge, "judge_host", lambda judge: judge.merged)
     history = [Filter("red/a", "login"), Apply("red/a"), Up()]
 
     assert symptoms(history, lambda _: None) == ["a new host is public without its filter"]

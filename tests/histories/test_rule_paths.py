@@ -97,6 +97,8 @@ def test_an_allow_above_a_deployed_denial_waits_until_it_is_moved_below(host):
 
 
 def test_no_report_promises_the_refusal_of_a_shadowed_denial(host):
+    host.deploy(sso="true", rules="allow path /api/*")
+
     assert "RuleDoubtful" in host.deploy(sso="true", rules=f"allow path /api/*, {ADMIN}").err
 
     assert "refused" not in host.ask("explain", HOST).out

@@ -142,24 +142,23 @@ def test_a_closed_path_is_not_live(app):
     assert (app.job().code, app.answer("/admin"), app.answer()) == (OK, "", "web.red")
 
 
-@pytest.mark.parametrize(("is_live", "sign"), [(True, AUTH_URL), (False, {"SSO": "true"})])
-def test_a_sure_sign_on_a_live_path_or_of_pics_own_blocks_the_whole_host(app, is_live, sign):
+def test_a_sign_of_pics_own_blocks_the_whole_host(app):
     app.write()
-    if is_live:
-        app.write({"/admin": "admin"}, "second")
     app.deploy()
 
-    app.write({"/admin": "admin"}, "second", bare=sign)
+    app.write({"/admin": "admin"}, "second", bare={"SSO": "true"})
 
     assert (app.job().code, app.is_blocked) == (FAILED, True)
 
 
-def test_a_login_on_the_second_source_blocks_a_host_whose_paths_the_run_has_not_read(app):
+def test_a_login_on_the_second_source_closes_a_path_that_the_run_has_not_read(app):
     app.write()
     app.write({"/admin": "admin"}, "a2")
     app.deploy()
     app.write({"/admin": "admin"}, "a2", bare=AUTH_URL)
 
-    assert [(app.up().code, app.is_blocked) for _ in range(3)] == [(6, True)] * 3
+    runs = [(app.up().code, app.answer("/admin"), app.answer()) for _ in range(3)]
+
+    assert runs == [(code, "", "web.red") for code in (FAILED, OK, OK)]
     app.write({"/admin": "admin"}, "a2")
     assert (app.up().code, app.answer("/admin")) == (OK, "admin.red")

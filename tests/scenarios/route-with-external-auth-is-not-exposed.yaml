@@ -41,7 +41,7 @@ plan:
   records: []
   notices:
   - level: Warning
-    reason: RouteUnsupported
+    reason: ForeignProtection
     object: {kind: HTTPRoute, namespace: apps, name: web}
     host: app.example.com
-    mentions: ['pic:gateways']
+    mentions: [ExternalAuth]

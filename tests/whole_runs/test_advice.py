@@ -7,7 +7,7 @@ import pytest
 
 from tests.support.narrowing import HOST, OFFICE, new_host
 
-ADD, INSTEAD = r"adds (deny path \S+)$", r"[Ww]rite (.+) instead\b"
+ADD, INSTEAD = r"adds (deny path .+)$", r"[Ww]rite (.+) instead\b"
 DENIALS = r"(deny cidr \S+) and (deny cidr \S+)"
 WHOLE_LIST = r"write the rules (.+)$"
 # A rule, where its message has the proposal, the annotation with that, and who then stays out.
@@ -15,7 +15,7 @@ ADVICE = [
     ("deny path /admin/(.*)", ADD, "{rule}, {0}", "ops/admin/x/y"),
     ("deny path /admin/(.+)$", ADD, "{rule}, {0}", "ops/admin/x/y"),
     ("deny path /admin/**", ADD, "{rule}, {0}", "ops/admin/x/y"),
-    ("deny path /admin*", ADD, "{rule}, {0}", "ops/admin/x/y"),
+    ("deny path /admin*", r"adds (.+?),? and (.+)$", "{rule}, {0}, {1}", "ops/administration/x"),
     ("deny path /admin/", r"Write (\S+) to include", "deny path {0}", "ops/admin/x"),
     ("deny path /admin/", r"or else (\S+)$", "deny path {0}", "ops/admin"),
     ("deny path /tax%20returns/*", INSTEAD, "{0}", "ops/tax%20returns/x"),
@@ -27,7 +27,7 @@ ADVICE = [
     ("deny path /tiles/1,2\n- allow country NL", WHOLE_LIST, "{0}", "ops/tiles/1,2"),
     ("deny cidr 192.0.2.7/24", r"Write ([\d./]+\d)", "deny cidr {0}", "vpn"),
 ]
-ADVICE_WITHOUT_LOGIN = [OFFICE, f"{OFFICE}, deny path /*", f"{OFFICE}, deny country ALL"]
+ADVICE_WITHOUT_LOGIN = [OFFICE, f"{OFFICE}, deny country ALL"]
 
 
 @pytest.fixture

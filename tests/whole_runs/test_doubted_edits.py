@@ -34,7 +34,7 @@ def test_a_second_path_after_a_comma_does_not_open_the_first(host):
     run = edit_rules(host, NO_ADMIN, "- deny path /admin/*,/metrics")
 
     assert (host.admits("stranger"), host.admits("stranger/admin/x")) == (True, False)
-    assert says(list_hold_reasons(run)[0], "takes away deny path /admin/*", "only one path")
+    assert (host.admits("stranger/metrics"), list_hold_reasons(run)) == (False, [])
 
 
 def test_a_comment_that_swallows_a_deployed_deny_is_held(host):

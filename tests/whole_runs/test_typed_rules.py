@@ -83,11 +83,12 @@ def test_a_denial_with_a_comma_or_quotes_refuses_its_path(host, rules):
     assert not host.admits("stranger/metrics")
 
 
-def test_a_path_with_a_separator_is_deployed_as_written_and_doubted(host):
+def test_a_path_with_a_separator_is_doubted_and_gets_the_rules_that_it_means(host):
     run = host.deploy(rules="- deny path /admin/*,/metrics\n- deny path /*;/*\n")
 
     assert (run.code, run.err.count("RuleDoubtful")) == (0, 2)
-    assert [path for _, _, path in host.door.rules] == ["/admin/*,/metrics", "/*;/*"]
+    paths = [path for _, _, path in host.door.rules]
+    assert paths == ["/admin/*,/metrics", "/admin/*", "/metrics", "/*;/*"]
     assert host.admits("stranger/shop")
 
 

@@ -208,7 +208,8 @@ def test_the_objects_of_all_namespaces_are_in_one_list() -> None:
     assert raw.objects == {"Ingress": named("x", "y"), "Namespace": named("a", "b")}
 
 
-@pytest.mark.parametrize("path", ANSWERS)
+# Without the list of groups, pic asks for each kind.
+@pytest.mark.parametrize("path", [path for path in ANSWERS if path != "/apis"])
 def test_one_failed_request_fails_the_snapshot(path: str) -> None:
     transport = Canned({**ANSWERS, path: StatusError(500, "away")})
 

@@ -41,7 +41,7 @@ def test_an_origin_that_skips_a_login_gets_the_list_that_was_meant(rules, meant)
 @pytest.mark.parametrize(
     ("path", "meant"),
     [
-        ("/admin*", "/admin/*"),
+        ("/admin*", "/admin/* and deny path /admin*/*"),
         ("/admin/.*", "/admin/*"),
         ("/admin.*", "/admin/*"),
         ("/admin/(.*)", "/admin/*"),
@@ -54,7 +54,7 @@ def test_a_denial_that_looks_like_a_prefix_gets_the_rule_to_add(path, meant):
     [doubt] = list_doubts(f"deny path {path}", has_login=False)
 
     assert says(doubt, f"adds deny path {meant}")
-    assert list_doubts(f"deny path {path}, deny path {meant}") == []
+    assert list_doubts(f"deny path {path}, deny path {meant.replace(' and', ',')}") == []
 
 
 @pytest.mark.parametrize("path", ["/admin*", "/admin/**", "/admin/.*"])

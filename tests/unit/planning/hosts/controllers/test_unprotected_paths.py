@@ -27,7 +27,7 @@ def test_a_protected_route_does_not_join_but_closings_arrive(setting):
     assert world.backends == before
     assert says(world.notices, "SecurityPolicy apps/guard", "sso")
     assert world.see(annotated(route(), sso="true"), *others) == {HOST: "login"}
-    assert world.see(annotated(route(), block_access="true"), *others) == {HOST: "blocked"}
+    assert world.see(annotated(route(), block_access="true"), *others) == {HOST: "blocked (kept)"}
     assert world.see(gateway(), route(), annotated(ADMIN, sso="false"), POLICY) == EXPOSED
 
 
