@@ -7,7 +7,8 @@ opening: an acknowledgement is cheaper than an open host.
 `allow` lets a visitor in, `deny` refuses, and `pass` sends the visitor on to the login.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
+from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
 from itertools import combinations, takewhile
 
@@ -48,7 +49,8 @@ def drop_corrected_rules(old: Rules, new: Rules) -> Rules:
     Releases up to 0.8.0 deployed `deny path /admin,` with its comma, where it refuses no request
     that anyone makes. So its correction counts as a new rule, and not as a removed one too.
     """
-    return tuple(rule for rule in old if rule in new or _correct_path(rule) not in new)
+    in_new = set(new)
+    return tuple(rule for rule in old if rule in in_new or _correct_path(rule) not in in_new)
 
 
 def _correct_path(rule: AccessRule) -> AccessRule:
@@ -74,24 +76,26 @@ def find_openings(old: Rules, new: Rules, *, has_login: bool) -> Iterator[RuleEd
     kept_someone_out = has_login or any(rule.action != ALLOW for rule in old)
     old_allows = _select_leading_allows(old)
     # An `allow` that has become a `pass` counts as a kept rule, not as a removed and an added one.
-    old = tuple(_find_successor(rule, old, new) for rule in old)
-    for position, rule in enumerate(new):
-        is_new = rule not in old and not any(old_allow.covers(rule) for old_allow in old_allows)
-        if is_new and kept_someone_out:
-            kept_below = [later for later in new[position + 1 :] if later in old]
-            if _may_open_if_added(rule, kept_below):
-                yield RuleAdded(rule.written)
-    yield from _find_opening_removals(old, new)
+    in_old, in_new = set(old), set(new)
+    old = tuple(_find_successor(rule, in_old, in_new) for rule in old)
+    in_old = set(old)
+    for rule, kept_below in _pair_with_kept_actions(new, in_old):
+        is_new = rule not in in_old and not any(old_allow.covers(rule) for old_allow in old_allows)
+        if is_new and kept_someone_out and _may_open_if_added(rule, kept_below):
+            yield RuleAdded(rule.written)
+    for rule, kept_below in _pair_with_kept_actions(old, in_new):
+        if rule not in in_new and _may_open_if_removed(rule, kept_below):
+            yield RuleRemoved(rule.written)
     yield from _find_opening_swaps(old, new)
 
 
-def _find_opening_removals(old: Rules, new: Rules) -> Iterator[RuleEdit]:
-    """Yield an edit for each removed rule without which a visitor may get further."""
-    for position, rule in enumerate(old):
-        if rule not in new:
-            kept_below = [later for later in old[position + 1 :] if later in new]
-            if _may_open_if_removed(rule, kept_below):
-                yield RuleRemoved(rule.written)
+def _pair_with_kept_actions(
+    rules: Rules, kept: AbstractSet[AccessRule]
+) -> Iterator[tuple[AccessRule, set[str]]]:
+    """Yield each rule with the actions of the kept rules below it."""
+    last = {rule.action: position for position, rule in enumerate(rules) if rule in kept}
+    for position, rule in enumerate(rules):
+        yield rule, {action for action, lowest in last.items() if lowest > position}
 
 
 def _select_leading_allows(rules: Rules) -> Rules:
@@ -99,7 +103,9 @@ def _select_leading_allows(rules: Rules) -> Rules:
     return tuple(takewhile(lambda rule: rule.action == ALLOW, rules))
 
 
-def _find_successor(rule: AccessRule, old: Rules, new: Rules) -> AccessRule:
+def _find_successor(
+    rule: AccessRule, old: AbstractSet[AccessRule], new: AbstractSet[AccessRule]
+) -> AccessRule:
     """Return the `pass` rule that replaces an old `allow` in the new list; else the old rule.
 
     `pass path /api` in place of `allow path /api` only adds a login, and so opens nothing.
@@ -109,20 +115,16 @@ def _find_successor(rule: AccessRule, old: Rules, new: Rules) -> AccessRule:
     return stricter if is_replaced else rule
 
 
-def _may_open_if_added(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
-    """Say whether a new rule may let a visitor get further, given the kept rules below it."""
+def _may_open_if_added(rule: AccessRule, below: AbstractSet[str]) -> bool:
+    """Say whether a new rule may let a visitor get further, given the kept actions below."""
     # A new `pass` helps only a visitor whom a `deny` below it would have refused.
-    return rule.action == ALLOW or (rule.action == PASS and _has_action(DENY, below))
+    return rule.action == ALLOW or (rule.action == PASS and DENY in below)
 
 
-def _may_open_if_removed(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
-    """Say whether a rule's removal may let a visitor get further, given the kept rules below."""
+def _may_open_if_removed(rule: AccessRule, below: AbstractSet[str]) -> bool:
+    """Say whether a removal may let a visitor get further, given the kept actions below."""
     # Without the `pass`, an `allow` below it lets its visitors skip the login.
-    return rule.action == DENY or (rule.action == PASS and _has_action(ALLOW, below))
-
-
-def _has_action(action: str, rules: Sequence[AccessRule]) -> bool:
-    return any(rule.action == action for rule in rules)
+    return rule.action == DENY or (rule.action == PASS and ALLOW in below)
 
 
 def _is_more_open(rule: AccessRule, other: AccessRule) -> bool:

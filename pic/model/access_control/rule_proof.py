@@ -103,6 +103,7 @@ def find_last_position(rules: Rules, fitting: AccessRule | None) -> int:
     return len(rules)
 
 
+@lru_cache(maxsize=2**16)  # the pairs of two lists of 100 rules, with those that pic adds
 def includes(outer: AccessRule, inner: AccessRule) -> bool:
     """Say whether `outer` fits every request that `inner` fits, however a visitor writes the path.
 

@@ -1,5 +1,7 @@
 """Finds the rules whose requests an earlier rule has already decided otherwise. No I/O."""
 
+from functools import lru_cache
+
 from pic.model.access_control import rule_proof
 from pic.model.access_control.access import ALLOW, DENY, AccessRule
 from pic.model.access_control.policy import DENY_EVERY_ADDRESS
@@ -29,6 +31,7 @@ def find_newly_shadowed_rules(old: Rules, new: Rules) -> dict[AccessRule, Access
     return {rule: allow for rule, allow in shadowed.items() if rule not in shadowed_before}
 
 
+@lru_cache(maxsize=8)  # each widening of a list asks about the same two lists
 def _find_rules_below_allow(rules: Rules) -> dict[AccessRule, AccessRule]:
     """Return each `deny` and `pass` that an `allow` covers before any rule does its job."""
     shadowed = {}

@@ -256,6 +256,25 @@ def read(
     """
     if not values and not labels:
         return NO_OPTIONS
+    # Equal rules of two Gateways may differ in their spelling, so those cannot be a key.
+    if inherited is NO_ACCESS:
+        return _read_own(tuple(values.items()), tuple((labels or {}).items()), namespace)
+    return _parse_options(values, labels, namespace, inherited)
+
+
+@lru_cache(maxsize=4096)  # many steps of a plan ask about each source
+def _read_own(
+    values: tuple[tuple[str, str | None], ...], labels: tuple[tuple[str, str], ...], namespace: str
+) -> IngressOptions:
+    return _parse_options(dict(values), dict(labels), namespace, NO_ACCESS)
+
+
+def _parse_options(
+    values: Mapping[str, str | None],
+    labels: Mapping[str, str] | None,
+    namespace: str,
+    inherited: Access,
+) -> IngressOptions:
     ours = {
         key.removeprefix(PREFIX): value for key, value in values.items() if key.startswith(PREFIX)
     }
