@@ -50,7 +50,13 @@ def test_every_check_passes_for_an_admin(
         ("permissions", "pass"),
     ]
     assert mentions(others[0].message, settings.cluster_id)
-    assert mentions(others[2].message, len(list(list_up_permissions(settings))))
+    granted = int(others[2].message.split()[1])
+    assert 0 <= granted - len(list_permissions_without_traefik(settings)) <= 2
+
+
+def list_permissions_without_traefik(settings):
+    """Leave out the two for Middlewares, which count only if another test has installed a CRD."""
+    return [it for it in list_up_permissions(settings) if it.resource != "middlewares"]
 
 
 def test_a_user_without_permissions_gets_a_finding_for_each(
@@ -66,7 +72,8 @@ def test_a_user_without_permissions_gets_a_finding_for_each(
         ("CRDs", "fail"),
         ("operator", "skipped"),
     ]
-    for finding, permission in zip(findings[4:-3], list_up_permissions(settings), strict=True):
+    denied = [finding for finding in findings[4:-3] if "middlewares" not in finding.message]
+    for finding, permission in zip(denied, list_permissions_without_traefik(settings), strict=True):
         assert finding.result.value == ("skipped" if permission.optional else "fail")
         assert mentions(finding.message, str(permission), permission.why)
     assert {finding.result.value for finding in findings[-3:]} == {"skipped"}

@@ -267,6 +267,9 @@ class Proxies:
         tenants, asking = self._tenants, self._tenants.asking(case.host)
         if case.settings["namespaces"] or case.record.lost or case.asks != case.wishes:
             return True
+        # A controller may serve an Ingress without a class.
+        if any(tenants.named(ingress) == case.host for ingress in tenants.deselected):
+            return True
         # The routes of a host that is kept, or on its way elsewhere, are no longer its sources.
         served = {it.name for it in self._served(case, sight)}
         is_staying = not sight.lives or set(asking) <= served
