@@ -107,19 +107,20 @@ class Api:
 
     def _authorise(self, key: Key, kind: str, name: str) -> None:
         """Check that what the path names exists, and that the key is of its organisation."""
-        org = name
         if kind == "orgs":
             if key.org is not None:
                 raise Refusal(403, "Key does not have root access")
             return
-        if kind in {"resource", "public-resource"}:
-            org = self._org_of_resource(name)
-        if kind in {"site-resource", "private-resource"}:
-            org = self._org_of_private(name)
-        if kind == "site":
-            org = self._org_of_site(name)
-        if kind == "target":
-            org = self._org_of_target(name)
+        finders = {
+            "resource": self._org_of_resource,
+            "public-resource": self._org_of_resource,
+            "site-resource": self._org_of_private,
+            "private-resource": self._org_of_private,
+            "site": self._org_of_site,
+            "role": self._org_of_role,
+            "target": self._org_of_target,
+        }
+        org = finders[kind](name) if kind in finders else name
         if key.org not in {None, org}:
             raise Refusal(403, "Key does not have access to this organization")
 
@@ -128,6 +129,12 @@ class Api:
         if target is None:
             raise Refusal(404, f"Target with ID {name} not found")
         return self._org_of_resource(str(target["resourceId"]))
+
+    def _org_of_role(self, name: str) -> str:
+        row = self._store.roles.get(_number(name))
+        if row is None:
+            raise Refusal(404, "One or more roles not found")
+        return str(row["orgId"])
 
     def _org_of_site(self, name: str) -> str:
         row = self._store.sites.get(_number(name))
@@ -178,6 +185,8 @@ def _table(installation: Installation) -> list[tuple[str, str, str, Handler]]:
         ("PUT", "org/{}/site", "createSite", Sites(installation).create),
         ("GET", "org/{}/roles", "listRoles", listing.roles),
         ("GET", "org/{}/users", "listUsers", listing.users),
+        ("GET", "org/{}/user/{}", "getOrgUser", listing.get_user),
+        ("GET", "role/{}", "getRole", listing.get_role),
         ("GET", "org/{}/resources", "listResources", listing.resources),
         ("PUT", "org/{}/resource", "createResource", resources.create),
         ("GET", "resource/{}", "getResource", resources.get),

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Sequence
 
 from dev.pangolin_api import bodies, rows, schema
 from dev.pangolin_api.installation import Installation
-from dev.pangolin_api.messages import Answer, Request, Row, success
+from dev.pangolin_api.messages import Answer, Refusal, Request, Row, success
 from dev.pangolin_api.profiles import V1_22
 
 _SEARCHED = ("name", "niceId", "fullDomain", "email")
@@ -47,6 +47,19 @@ class Listing:
     def users(self, org: str, request: Request) -> Answer:
         """List users."""
         return self._page("users", _of(org, self._store.users.values()), request, rows.user)
+
+    def get_role(self, number: str, _request: Request) -> Answer:
+        """Show one role."""
+        return success(self._store.roles[int(number)], "Role retrieved successfully")
+
+    def get_user(self, org: str, request: Request) -> Answer:
+        """Show one user of the organisation."""
+        user = request.path.rpartition("/")[2]
+        for row in _of(org, self._store.users.values()):
+            if row["id"] == user:
+                shown = rows.only(row, "orgId", "email", "username") | {"userId": user}
+                return success(shown, "User retrieved successfully")
+        raise Refusal(404, f"User with ID {user} not found in org")
 
     def sites(self, org: str, request: Request) -> Answer:
         """List sites."""

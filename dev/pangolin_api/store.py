@@ -33,6 +33,7 @@ ACTIONS = (
     "deleteResourceRule",
     "listRoles",
     "listUsers",
+    "getOrgUser",
     "listResourceRoles",
     "setResourceRoles",
     "listResourceUsers",

@@ -375,6 +375,7 @@ class Published:
         providers_unread: Why Pangolin did not list them; empty if it did.
         own_providers: Those of their names that are known to serve the organisation. A message may
             show no others. None if Pangolin does not tell which they are.
+        absences: What pic has deployed and the lists lack, as far as it has asked for that alone.
     """
 
     url: str = ""
@@ -396,6 +397,7 @@ class Published:
     providers: Mapping[str, str] | None = None
     providers_unread: str = ""
     own_providers: tuple[str, ...] | None = None
+    absences: frozenset[tuple[str, str]] = field(default=frozenset(), compare=False)
 
     def get_level(self, resource: ResourceId) -> DetailLevel:
         """Return how much pic has asked about a resource."""

@@ -229,10 +229,9 @@ class Reason(StrEnum):
     )
     EDITED_BY_HAND = _declare_warning(
         "EditedByHand",
-        "Someone used kubectl to change a PangolinResource that pic created. The message names"
-        " the field, and the value that pic writes instead.",
-        "To keep the change, make it in the Ingress. Otherwise pic reverts the field with its"
-        " next update.",
+        "Someone has added a role, a user or an address to one of pic's lists in Pangolin's"
+        " dashboard, or has changed a PangolinResource with kubectl. pic reverts that.",
+        "To keep the change, make it in the Ingress.",
     )
     EMPTY_HOST = _declare_warning(
         "EmptyHost",

@@ -34,12 +34,15 @@ class Writes:
             for the parts of its access that this write removes.
         is_all: Whether those hosts were too many to name, so that every host counts as unconfirmed.
         credential_ids: The id of each credential as pic wrote it, by the id of its resource.
+        spared: For some unconfirmed hosts, the lists that the write leaves as they were. Whoever
+            is missing from such a list has been taken off in the dashboard.
         is_stored: Whether the cluster has all of this; if not, some of it is from the state.
     """
 
     unconfirmed: Mapping[str, Access] = frozendict()
     is_all: bool = False
     credential_ids: Mapping[ResourceId, Mapping[str, int]] = frozendict()
+    spared: Mapping[str, frozenset[str]] = frozendict()
     is_stored: bool = True
 
     @property

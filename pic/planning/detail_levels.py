@@ -13,7 +13,7 @@ from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import Part
 from pic.model.notices import Reason
 from pic.model.plan import Plan
-from pic.model.published import DetailLevel, Question
+from pic.model.published import DetailLevel, Published, Question
 from pic.model.resource_id import ResourceId
 from pic.model.resources import LiveResource, Resource
 from pic.model.serialise import hash_spec
@@ -68,11 +68,13 @@ class ReadOptions:
     Attributes:
         settled: The resources that the run's own preview has read in full, and found as planned.
             The mode does not apply to them.
+        deployed: The host of each resource that the engine would delete if the list lacks it.
     """
 
     mode: ReadMode = ReadMode.PLAN
     resources: Mapping[ResourceId, DetailLevel] = frozendict()
     settled: frozenset[ResourceId] = frozenset()
+    deployed: Mapping[ResourceId, str] = frozendict()
 
 
 def choose_details_to_read(
@@ -83,10 +85,7 @@ def choose_details_to_read(
     A `Question` names a resource and a detail level. A response may change the plan, so a run calls
     this again until it has all responses.
     """
-    # The listing of the Integration API; None if it was not read.
-    listed = snapshot.published
-    if listed is None:
-        return []
+    listed = snapshot.published or Published()
     minimum = _choose_minimum_level(read_options.mode, is_deep_read_due=bool(listed.due))
     rows = {row.id: row for row in listed.resources}
     hosts = _PlannedHosts(plan, memory)
@@ -104,10 +103,9 @@ def choose_details_to_read(
         if memory.classify_owner(live) in USABLE:
             level = max(level, hosts.choose_detail_level(live))
             if live.pangolin_id not in read_options.settled:
-                level = _raise_level_for_mode(max(level, minimum), read_options.mode, live, plan)
-            level = (
-                _raise_level_for_mode(level, ReadMode.ACCESS, live, plan) if has_accepted else level
-            )
+                level = hosts.raise_level_for_mode(max(level, minimum), read_options.mode, live)
+            if has_accepted:
+                level = hosts.raise_level_for_mode(level, ReadMode.ACCESS, live)
         elif (has_accepted or read_options.mode.sees_access) and may_concern_stack(live, memory):
             level = DetailLevel.WHOLE
         # The lower levels read only protection. The list shows all of it for a port or a private
@@ -120,21 +118,6 @@ def choose_details_to_read(
                 Question(rows[live.pangolin_id], level, hosts.compute_managed_access(live))
             )
     return questions
-
-
-def _raise_level_for_mode(
-    level: DetailLevel, mode: ReadMode, live: LiveResource, plan: Plan
-) -> DetailLevel:
-    """Return the cheapest level that includes `level`, and in the mode ACCESS shows who gets in."""
-    if mode is not ReadMode.ACCESS or level > DetailLevel.RULES:
-        return level
-    policy = live.policy
-    if policy.blocked or not (policy.has_login or policy.rules):
-        return level
-    # A private resource has no policy, and POLICY may leave out the block of a first name.
-    if policy.private or live.host in plan.first_names:
-        return DetailLevel.SETTINGS
-    return DetailLevel.POLICY
 
 
 def _choose_minimum_level(mode: ReadMode, *, is_deep_read_due: bool) -> DetailLevel:
@@ -177,6 +160,33 @@ class _PlannedHosts:
         is_restricted = live.spec.http.block_access or live.spec.access.rules
         needs_rules = is_restricted or live.host in self._plan.first_names
         return DetailLevel.RULES if needs_rules else DetailLevel.LIST
+
+    def raise_level_for_mode(
+        self, level: DetailLevel, mode: ReadMode, live: LiveResource
+    ) -> DetailLevel:
+        """Return the cheapest level that includes `level`, and in ACCESS shows who gets in."""
+        policy = live.policy
+        is_checked = mode is ReadMode.ACCESS and not policy.blocked
+        # A private resource has no policy, and only WHOLE shows its machine clients.
+        if policy.private:
+            return DetailLevel.WHOLE if is_checked or level >= DetailLevel.SETTINGS else level
+        if not is_checked or level >= DetailLevel.SETTINGS:
+            return level
+        if self._hides_paths(live):
+            return DetailLevel.SETTINGS
+        if level > DetailLevel.RULES or not (policy.has_login or policy.rules):
+            return level
+        # POLICY may leave out the block of a first name.
+        return DetailLevel.SETTINGS if live.host in self._plan.first_names else DetailLevel.POLICY
+
+    def _hides_paths(self, live: LiveResource) -> bool:
+        """Say whether a host keeps visitors off some paths by closing them, or by having no `/`."""
+        planned = self._resources.get(live.host)
+        if planned is None or live.port:
+            return False
+        backends = planned.spec.targets
+        has_root = any(backend.path is None for backend in backends)
+        return not has_root or any(backend.is_closed for backend in backends)
 
     def _may_change(self, live: LiveResource) -> bool:
         """Say whether this run, or one with an approval, may have to write a host."""

@@ -117,7 +117,14 @@ def _list_changes(
             entry = request.memory.find_entry(old.host) or make_entry_from_live(old)
             is_confirmed = request.memory.is_confirmed(old.host)
             planned = asked.get(resource.host)
-            host = HostSubject(resource.host, entry, old, planned, is_confirmed=is_confirmed)
+            host = HostSubject(
+                resource.host,
+                entry,
+                old,
+                planned,
+                is_confirmed=is_confirmed,
+                confirmed_lists=request.memory.list_confirmed_lists(old.host),
+            )
             yield _Change(host, old.policy, after, lost)
 
 

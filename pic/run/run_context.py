@@ -157,6 +157,23 @@ def read_in_detail(
     return _replan_context(replace(context, detail_reader=detail_reader), context.snapshot)
 
 
+def confirm_missing_resources(context: RunContext, state: StackState) -> RunContext:
+    """Ask for each resource that the state has and Pangolin's list lacks, and plan again."""
+    published = context.snapshot.published
+    listed = {row.id for row in published.resources} if published else set()
+    missing = {
+        stored.pangolin_id: name.partition("/")[0]
+        for name, stored in state.resources.items()
+        # Only their list shows private resources.
+        if stored.pangolin_id.public and stored.pangolin_id not in listed
+    }
+    if not (published and missing):
+        return context
+    read_options = replace(context.detail_reader.read_options, deployed=missing)
+    detail_reader = replace(context.detail_reader, read_options=read_options)
+    return _replan_context(replace(context, detail_reader=detail_reader), context.snapshot)
+
+
 def read_for_next_plan(
     context: RunContext, ids: Collection[ResourceId], level: DetailLevel
 ) -> Reading:

@@ -68,6 +68,7 @@ def record_unconfirmed_hosts(
     writes = replace(
         writes,
         unconfirmed={**writes.unconfirmed, **to_clear_by_host},
+        spared=_find_spared_lists(context),
         credential_ids={
             number: ids for number, ids in writes.credential_ids.items() if number not in rewritten
         },
@@ -85,6 +86,19 @@ def record_unconfirmed_hosts(
         if not stored.is_stored or stored.unconfirmed.get(host, if_not_named) != to_clear
     }
     return _with_unconfirmed_marks(context, unrecorded)
+
+
+def _find_spared_lists(context: RunContext) -> dict[str, frozenset[str]]:
+    """Return the value of `Writes.spared` for a run that begins to write."""
+    memory, changes = context.memory, context.changes
+    written = {resource.host for resource in changes.written}
+    spared = {host: lists for host, lists in memory.writes.spared.items() if host not in written}
+    entries = context.plan.register.hosts if context.plan.register else {}
+    for change in changes.rewritten:
+        host = change.resource.host
+        if lists := unconfirmed_writes.find_spared_lists(entries.get(host), change.live, memory):
+            spared[host] = lists
+    return spared
 
 
 def _find_access_to_clear(resource: Resource, memory: Memory) -> Access:
@@ -224,8 +238,12 @@ def _build_record_after_run(
                 if credential in credentials
             }
     credential_ids.update(new_ids.values())
+    unconfirmed = {
+        host: memory.find_access_to_clear(host) for host in hosts if is_unconfirmed(host)
+    }
     return Writes(
-        {host: memory.find_access_to_clear(host) for host in hosts if is_unconfirmed(host)},
+        unconfirmed,
+        spared={host: lists for host, lists in writes.spared.items() if host in unconfirmed},
         credential_ids={key: ids for key, ids in credential_ids.items() if ids},
     )
 

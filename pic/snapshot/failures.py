@@ -27,6 +27,7 @@ MOST = 500
 LONGEST = 500
 MOST_HOST_BYTES = 150_000
 MOST_WITH_CREDENTIALS = 10_000
+MOST_SPARED = 200
 
 
 def read(config_maps: Iterable[Raw]) -> dict[str, dict[str, str]]:
@@ -63,7 +64,12 @@ def _parse_writes(content: Raw) -> Writes:
         for resource, number in as_map(ids, credential).items():
             credential_ids.setdefault(ResourceId(resource), {})[credential] = as_int(number) or 0
     ended = {host: parse_removals(as_map(parts, host)) for host, parts in hosts.items()}
-    return Writes(ended, content.get("all") is True, credential_ids)
+    spared = {
+        host: frozenset(lists.split())
+        for host, lists in as_str_map(content.get("spared"), "spared").items()
+        if host in ended
+    }
+    return Writes(ended, content.get("all") is True, credential_ids, spared)
 
 
 def truncate_writes(writes: Writes) -> Writes:
@@ -76,7 +82,11 @@ def truncate_writes(writes: Writes) -> Writes:
     if _compute_size(hosts) > MOST_HOST_BYTES:
         hosts = {}
     credential_ids = dict(islice(sorted(writes.credential_ids.items()), MOST_WITH_CREDENTIALS))
-    return replace(writes, unconfirmed=hosts, is_all=is_all, credential_ids=credential_ids)
+    # With as many hosts as that, there is no room for their lists.
+    spared = writes.spared if not is_all and len(writes.spared) <= MOST_SPARED else {}
+    return replace(
+        writes, unconfirmed=hosts, is_all=is_all, credential_ids=credential_ids, spared=spared
+    )
 
 
 def _compute_size(hosts: Mapping[str, access.Access]) -> int:
@@ -101,6 +111,7 @@ def build_config_map(
         "unconfirmed": _serialise_hosts(writes.unconfirmed),
         "all": writes.is_all,
         "lockIds": credential_ids,
+        "spared": {host: " ".join(sorted(lists)) for host, lists in sorted(writes.spared.items())},
     }
     labels = {names.STACK_LABEL: stack, names.BUCKET_LABEL: BUCKET}
     return {

@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import Path
 
 from tests.histories import engine_histories, invariants, machine, replaying
-from tests.histories.exceptions import Excuse, Fault
+from tests.histories.exceptions import Excuse
 from tests.histories.pairs import search as pairs
 
 
@@ -74,7 +74,6 @@ def _search(options):
     tally = _collect(options)
     _say("", "Steps and runs:", *(f"{it:8} {kind}" for kind, it in sorted(tally.counts.items())))
     _say("", "Exceptions:", *(f"{tally.excused[it]:8} {it}" for it in Excuse))
-    _say("", "Known faults:", *(f"{tally.excused[it]:8} {it}" for it in Fault))
     deployed = tally.edits["deployed"]
     _say("", f"Explicit edits: {deployed} deployed, {tally.edits.total() - deployed} held")
     _say(*(f"{count:8} {outcome}" for outcome, count in sorted(tally.edits.items())))

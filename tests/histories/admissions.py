@@ -87,16 +87,18 @@ class Admissions:
             found = self._check_host(referee.cases[host], held, is_done=is_done)
             referee.report(INVARIANT, host, found)
         for host in WORDS:
-            self._remember(referee.cases[host], is_done=is_done)
+            is_held = full_name(host) in result.held
+            self._remember(referee.cases[host], is_done=is_done, is_held=is_held)
 
-    def _remember(self, case, *, is_done):
+    def _remember(self, case, *, is_done, is_held):
         host, sight = case.host, self._referee.sights[case.host]
         if not is_done:
             found = _list_values(_list_doors(self._before[host]))
             self._unfinished[host] |= found | self._list_asked(case.asks, found)
         elif case.live(sight) and sight.visits:
             self._unfinished[host].clear()
-            edited = case.record.edited
+            # An approval may bring back a member whose return is held, also by a shared name.
+            edited = {*case.record.edited, *(_MEMBERS if is_held else ())}
             self._undone[host] = {pair for pair in self._undone[host] if pair[0] in edited}
 
     def _check_host(self, case, held, *, is_done):

@@ -2,35 +2,25 @@
 
 docs/safety.md lists them, each with its name as an anchor. Its other exceptions are beyond what
 the referee forbids, such as objects that a stack does not read, and further routes that a proxy
-serves. A `Fault` is no exception: pic should do better there, and the list is to become empty.
+serves.
 """
 
 from enum import Enum
 
 
-class _Case(Enum):
-    """A case that passes. Its value has the invariants that it is about, and the reason."""
+class Excuse(Enum):
+    """An exception that no design can avoid, with the invariants that it is about, and why."""
 
     def __str__(self):
         invariants, reason = self.value
         return f"{', '.join(map(str, invariants))}: {reason}"
 
-
-class Fault(_Case):
-    """A known fault of pic that the referee lets pass until it is mended."""
-
-    RETURNS_TO_LIST = (
-        (1, 12),
-        "If the dashboard takes one entry off a list and adds another, the first returns unheld.",
-    )
-
-
-class Excuse(_Case):
-    """An exception that no design can avoid."""
-
     SSO_FOR_WHITELIST = (1, 12), "The login of administrators may replace a whitelist at once."
     MADE_PRIVATE = (1,), "A host that anyone can open may become private, which ends its rules."
-    REPAIRED = (1, 12), "pic may undo an edit in the dashboard, unless that only shortens a list."
+    REPAIRED = (
+        (1, 12),
+        "pic may undo an edit in the dashboard, unless that takes someone off a list.",
+    )
     EXPIRED = (1, 9), "A removed host of a namespace in pic:ephemeral may be forgotten."
     NEVER_READ = (
         (1, 4),

@@ -14,6 +14,7 @@ hosts are not judged:
 from tests.histories import serving, steps
 from tests.histories.doors import LOCKS, OPEN
 from tests.histories.explicit import list_shadowed
+from tests.histories.intruders import FURTHER_LOGINS, names_visitors
 from tests.histories.steps import WORDS, full_name
 
 INVARIANT = 4
@@ -25,6 +26,11 @@ _REWRITING = (steps.Secret, steps.Restore, steps.Rebuild, steps.Lose)
 # A status after every step would slow a search down, and most steps leave no host that matches.
 _OF_MEMBERS = (steps.Leave, steps.RenameRole, steps.Namesake, steps.ChangeAddress)
 _WORTH_A_STATUS = (steps.Up, steps.Settle, steps.Edit, *_OF_MEMBERS)
+
+
+def _has_further_way(statements, door):
+    unnamed = FURTHER_LOGINS.difference(*(each.parts for each in statements))
+    return door.clients or any(getattr(door, part) != getattr(OPEN, part) for part in unnamed)
 
 
 class FalseAlarms:
@@ -87,6 +93,8 @@ class FalseAlarms:
                 continue
             statements = self._revocations.read_binding(case, live).values()
             written = [each for each in statements if each.parts or each.doubted] or statements
+            if names_visitors(written) and _has_further_way(written, live.door):
+                continue
             if written and all(self._matches(case, each, live.door) for each in written):
                 yield host, live.door
 
@@ -100,7 +108,12 @@ class FalseAlarms:
         has_key = any(ask.has_unknown_key or ask.loses_filter for ask in case.own(live))
         has_filter = any(map(self._tenants.filter_of, self._tenants.asking(case.host)))
         has_idle_denial = any(rule[0] == "DROP" for rule in list_shadowed(live.door.rules))
-        return has_idle_denial or ((has_key or has_filter) and not live.door.has_login)
+        has_two_readings = any(value.endswith(".*") for _, _, value in live.door.rules)
+        return (
+            has_idle_denial
+            or has_two_readings
+            or ((has_key or has_filter) and not live.door.has_login)
+        )
 
     def _has_other_demand(self, case, live, verdicts):
         asks = case.own(live)

@@ -7,8 +7,8 @@
 3. At a resource that pic does not control, a source counts only if `pic:takeOver` lists the host,
    or if the stack has had the host for that namespace.
 
-Share links make nobody an intruder. Neither do logins that no annotation has set, or members
-beside an `sso` that has no list.
+Share links make nobody an intruder, and neither do members beside an `sso` that has no list. Other
+logins from the dashboard, and machine clients, do so if a source names the visitors.
 """
 
 from collections import defaultdict
@@ -22,6 +22,7 @@ from tests.histories.steps import PORTS, WORDS, full_name
 INVARIANT = 11
 _WITH_CLIENT = frozenset(visit for visit, visitor in VISITS.items() if visitor.client)
 _MEMBERS = frozenset({"roles", "users"})
+FURTHER_LOGINS = frozenset({"whitelist", *LOCKS})
 _DEFAULT_LOGIN = Statement({"sso": True}, frozenset(), frozenset(), frozenset())
 
 
@@ -33,13 +34,18 @@ class _Deployed(NamedTuple):
     has_default_login: bool
 
 
+def names_visitors(statements):
+    """Say whether some statement says who passes the login."""
+    return any(each.values.keys() & (_MEMBERS | FURTHER_LOGINS) for each in statements)
+
+
 def find_allowed(statement, door, withdrawn=frozenset()):
     """Return the visits that a statement does not refuse.
 
     Args:
         statement: That of one source.
         door: The live one. It has the parts of which the statement says nothing valid.
-        withdrawn: The parts that the source has set and no longer names.
+        withdrawn: The parts that the source has set and no longer names, or leaves to nobody.
     """
     values = statement.values
     if "blocked" in values:
@@ -56,7 +62,8 @@ def find_allowed(statement, door, withdrawn=frozenset()):
     rules = door.rules if "rules" in statement.invalid else values.get("rules", ())
     visits = admitted(allowed.but(rules=rules))
     # Only the dashboard admits machines to a private host.
-    visits |= admitted(door) - admitted(door.but(clients=frozenset()))
+    if "clients" not in withdrawn:
+        visits |= admitted(door) - admitted(door.but(clients=frozenset()))
     return visits & _WITH_CLIENT if "private" in values else visits
 
 
@@ -172,6 +179,8 @@ class Intruders:
         for author, statement in statements.items():
             withdrawn = self._revocations.list_set_parts(case.host, author) - named
             withdrawn -= case.record.edited.keys()
+            if names_visitors(statements.values()):
+                withdrawn |= {"clients", *FURTHER_LOGINS} - named
             refused |= admitted(live.door) - find_allowed(statement, live.door, withdrawn)
         deployed = self._deployed.get(case.host)
         if deployed is None or deployed.key != live.key or named & METHODS:

@@ -18,7 +18,7 @@ from tests.histories.doors import (
     Door,
     admitted,
 )
-from tests.histories.exceptions import Excuse, Fault
+from tests.histories.exceptions import Excuse
 
 # What the list of Pangolin shows, so that each run reads it.
 LISTED = frozenset({"enabled", "private", "sso", "whitelist", "certificate", *LOCKS})
@@ -26,11 +26,6 @@ _ONLY_FOR = {
     Excuse.SSO_FOR_WHITELIST: ADMINS,
     Excuse.MADE_PRIVATE: frozenset(it for it, who in VISITS.items() if who.client),
 }
-
-
-def _loses_entry(part, old, new):
-    is_list = part in ("roles", "users", "whitelist", "rules") and None not in (old, new)
-    return is_list and bool(set(old) - set(new))
 
 
 @dataclass
@@ -141,16 +136,14 @@ class Record:
             # pic keeps a login that it finds, so it may put that back too.
             is_own = part in self.named or (part, value) in (("sso", False), ("enabled", True))
             is_own = is_own and not self._is_cut(part, before, after)
-            is_swapped = _loses_entry(part, getattr(before, part), value)
-            excuse = Fault.RETURNS_TO_LIST if is_swapped else Excuse.REPAIRED
-            if self.excuse(excuse, applies=is_of_pic and is_own):
+            if self.excuse(Excuse.REPAIRED, applies=is_of_pic and is_own):
                 self.approved[part].add(value)
             else:
                 self.unread.setdefault(part, set()).update(self.approved[part])
                 self.approved[part] = {value}
 
     def _is_cut(self, part, before, after):
-        """Say whether an edit only takes entries off a list that pic is known to have written."""
+        """Say whether an edit takes entries off a list that pic is known to have written."""
         old, new = getattr(before, part), getattr(after, part)
         if not self.is_confirmed or self.lost or self.approved[part] != {old}:
             return False
@@ -158,8 +151,9 @@ class Record:
             return False
         if part == "rules":
             exceptions = {rule for rule in old if rule[0] == "ACCEPT"}
-            return set(old) - exceptions <= set(new) < set(old)
-        return part in ("roles", "users", "whitelist") and None not in (old, new) and new < old
+            return bool(exceptions - set(new)) and set(old) - exceptions <= set(new)
+        is_list = part in ("roles", "users", "whitelist") and None not in (old, new)
+        return is_list and bool(old - new)
 
     def read(self, parts):
         """Note that pic has had to read some parts."""

@@ -4,7 +4,8 @@
 2. A path that waits keeps its backends, and the requests that reached the Service which it names.
    Nothing else answers it. All paths wait for a hold, and for a mistake in a protection.
 3. Nothing answers a rule without backends, a redirect that may hide something, or no path.
-4. A run that closes a live path for a rule that Pangolin cannot express is not green.
+4. A run that closes a live path for a rule that Pangolin cannot express is not green. Neither is
+   one after which the old Service answers a path that names only a missing one.
 5. If the resource is deleted, the host returns as it was, or the run is not green.
 6. Without a login, a sure sign closes its path, and the run that does so is not green. An unclear
    one closes a new path. A live one keeps its Services, and no run is green. Other paths serve.
@@ -173,6 +174,10 @@ class Routing:
             is_closed = services and not now.by_path.get(key) and not self._before.is_blocked
             if is_closed and rule and (rule.feature or rule.redirect):
                 yield "a live path closes in a green run", f"{key}"
+            existing = self._tenants.workloads
+            is_missing = rule and rule.services and existing.isdisjoint(rule.services)
+            if is_missing and not now.is_blocked and existing & now.by_path.get(key, _NOBODY):
+                yield "the old Service answers for a missing one in a green run", f"{key}"
         for probe, services in self._deployed.items() if not self._before.by_path else ():
             path = choose_winner(counting, probe)
             is_wanted = path and path.services and services & self._tenants.workloads

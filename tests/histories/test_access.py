@@ -91,7 +91,8 @@ def stack():
 def test_another_way_in_beside_a_whitelist_from_the_dashboard_waits(stack, asked):
     stack.up(Create("a", {"whitelist": ("eve@example.org",)}), Apply("red/a"), take_over="a")
 
-    stack.up(Apply("red/a", asked), code=8)
+    # Beside named visitors, the whitelist is a finding.
+    stack.up(Apply("red/a", asked), code=8 if asked is ALLOW else 6)
 
     visitors = "anonymous", "dev", "password red-first", "eve by mail"
     assert [stack.reach(who=it) for it in visitors] == ["login", "login", "login", "open"]

@@ -73,9 +73,9 @@ NAMES = {
         [Apply("red/a", {"sso-roles": "Ops"}), Up(), RenameRole(), Up(), Reinstall()],
         {"ops"},
     ),
-    "a namesake from the dashboard goes": (
+    "a namesake from the dashboard goes, and the replaced user waits": (
         [list_users(ANN), Up(), Namesake(), Edit("a", "users", ("ann.idp",)), Up(full=True)],
-        {"ann"},
+        set(),
     ),
     "an invited name counts": ([list_users(BOB, "ann.idp"), Up(), Namesake()], {"bob", "namesake"}),
     "an account is made again": ([list_users(ANN), Up(), Leave(), Namesake()], set()),

@@ -77,7 +77,7 @@ def test_the_return_is_held_until_the_first_digest_approves_it(app, kind):
     first = cut(app, kind)
 
     assert (first.code, app.job().code, app.up().code) == (HELD, HELD, HELD)
-    assert "taken it off in the dashboard" in " ".join((first.out + first.err).split())
+    assert "taken that off in the dashboard" in " ".join((first.out + first.err).split())
     assert list_admitted(app, kind) == [True, False]
     assert (app.approve(first).code, app.job().code) == (OK, OK)
     assert list_admitted(app, kind) == [True, True]
@@ -134,7 +134,7 @@ def test_a_whitelist_that_the_dashboard_has_emptied_stays_empty(app):
     assert (app.approve(runs[0]).code, list_admitted(app, "address")) == (OK, [True, True])
 
 
-@pytest.mark.parametrize(("part", "value"), [("roles", ("Devs",)), ("sso", False)])
+@pytest.mark.parametrize(("part", "value"), [("roles", ("Devs", "Ops")), ("sso", False)])
 def test_any_other_edit_is_repaired(app, part, value):
     app.write(sso_roles="Ops")
     app.deploy()

@@ -172,7 +172,9 @@ def test_a_colleague_joins_beside_a_password_from_the_dashboard(lab):
     deploy(lab, BOB_ALONE)
     dashboard.edit(lab.server, "a", "password", value=True)
 
-    assert (deploy(lab, WITH_ANN).code, ANN in read_door(lab).users) == (0, True)
+    run = deploy(lab, WITH_ANN)
+
+    assert (run.held, ANN in read_door(lab).users, "by its password" in run.err) == ({}, True, True)
 
 
 @pytest.mark.parametrize("is_deleted", [True, False])

@@ -112,9 +112,10 @@ def check(folder, number):
 
     result = lab.move(*flags)
 
-    # An imported list may have a `deny` that stops nobody, which fails the check of protections.
+    # An imported list may have a `deny` that stops nobody, and a password stays in the dashboard.
     assert (result.deploy_code, result.held) == (0, {}), result.out + result.err
-    assert bool(result.findings) == ("stops nobody" in result.err), result.err
+    has_cause = "stops nobody" in result.err or "which no annotation sets" in result.err
+    assert bool(result.findings) == has_cause, result.err
     after, stored = sights(lab.server), moves.stored(lab.server.store)
     assert after.keys() - before.keys() == {*report.document["furtherHosts"]}
     assert repr(lab.server.store.private) == private

@@ -16,7 +16,7 @@ from tests.histories.choosing_reach import ReachChooser
 from tests.histories.choosing_reinstalls import with_reinstall
 from tests.histories.choosing_revocations import RevocationChooser
 from tests.histories.choosing_widenings import WideningChooser
-from tests.histories.exceptions import Excuse, Fault
+from tests.histories.exceptions import Excuse
 from tests.histories.steps import Apply, Approve, Create, Pause, Settle, Status, Up
 
 HERE = Path(__file__).parent
@@ -62,7 +62,7 @@ def test_a_printed_history_can_be_read_again(histories):
 
 def test_each_exception_is_used():
     source = "".join(path.read_text() for path in HERE.glob("*.py"))
-    cases = [f"{type(it).__name__}.{it.name}" for it in (*Excuse, *Fault)]
+    cases = [f"Excuse.{it.name}" for it in Excuse]
     assert [it for it in cases if it not in source] == []
 
 

@@ -67,7 +67,7 @@ def test_a_mistyped_path_keeps_its_backend_beside_an_edit(app):
 
     app.write({"/": "wbe", "/admin": "other"})
 
-    assert (app.job().code, answers(app, "/", "/admin")) == (OK, ["web", "other"])
+    assert (app.job().code, answers(app, "/", "/admin")) == (FAILED, ["web", "other"])
     assert "web" in app.say("explain", HOST)[1]
     assert "/ → closed" not in app.say("explain", HOST)[1]
 

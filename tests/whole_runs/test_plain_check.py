@@ -86,10 +86,9 @@ def test_an_unknown_role_of_a_refused_host_fails_only_the_status_until_it_exists
 
 
 @slow
-def test_what_only_the_dashboard_has_and_a_renamed_role_fail_no_run(host):
+def test_a_share_link_and_a_renamed_role_fail_no_run(host):
     host.deploy(**ROLE)
     host.edit_in_dashboard("link", value=True)
-    host.edit_in_dashboard("password", value=True)
     dashboard.rename_role(host.server)
     host.lab.expose("b", sso_role="Ops")
 

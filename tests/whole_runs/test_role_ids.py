@@ -204,6 +204,8 @@ def test_a_learnt_rename_survives_the_dashboard_and_a_new_role_with_the_old_name
         dashboard.remove(host.server, "a")
     else:
         host.edit_in_dashboard("roles", ("Devs",))
+        (held,) = host.run_job().report["held"]
+        host.lab.up("--acknowledge", held["digest"])
 
     host.run_job()
 

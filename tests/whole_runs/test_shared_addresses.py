@@ -63,7 +63,7 @@ def test_a_namesake_from_the_dashboard_goes(host, stays):
     set_users(host, namesake, BOB, *[ANN] * stays)
 
     assert host.check_status() == (6, {"not-in-force"})
-    assert (host.run_job().code, list_users(host)) == (0, {ANN, BOB})
+    assert (host.run_job().code, list_users(host)) == ((0, {ANN, BOB}) if stays else (8, {BOB}))
 
 
 @slow

@@ -21,7 +21,12 @@ from pic.engine.prepare import (
 from pic.model.resources import LiveResource
 from pic.planning.guard import refusals as guard
 from pic.run.context import RunContext
-from pic.run.run_context import read_host_settings, replan_protection_only, with_own_records
+from pic.run.run_context import (
+    confirm_missing_resources,
+    read_host_settings,
+    replan_protection_only,
+    with_own_records,
+)
 
 
 class RunMode(Enum):
@@ -74,6 +79,8 @@ class FinalPlan:
                 nor the state was read.
         """
         context = _with_memory(context, state, mode)
+        if state:
+            context = confirm_missing_resources(context, state)
         requested = _fit_to_state(context, state, mode)
         protecting = None
         if guard.may_add_protection(requested.changes, requested.settings):

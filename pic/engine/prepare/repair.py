@@ -110,6 +110,8 @@ def find_stale_urns(
         if last is None or (last.pangolin_id.private and resource.host not in declared):
             continue  # a private host is not declared while their list is unread
         live = by_identity.get(last.identity)
+        if live and live.is_observed and live.host != resource.host.partition("/")[0]:
+            live = None  # A restored Pangolin has given the id to another resource.
         if live and live.routing.why:
             continue  # its refresh would fail too
         wanted = resource if owner_references else replace(resource, owners=())

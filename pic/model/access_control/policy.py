@@ -43,11 +43,12 @@ class Part(StrEnum):
 # Every declaration sets these, if only to off.
 SWITCHES = frozenset({Part.ENABLED, Part.BLOCKED, Part.PRIVATE, Part.SSO})
 MEMBERS = (Part.ROLES, Part.USERS)
+LISTS = (Part.RULES, *MEMBERS, Part.EMAILS)
 # The login methods with a secret value.
 SECRETS = tuple(map(Part, CREDENTIALS))
 LOGINS = frozenset({Part.SSO, *MEMBERS, Part.EMAILS, *SECRETS})
 # A declaration sets these only if an annotation names them.
-OPTIONAL = (Part.RULES, *MEMBERS, Part.EMAILS, *SECRETS)
+OPTIONAL = (*LISTS, *SECRETS)
 # The names in reports of the parts that list or count something.
 PART_LABELS = {
     Part.ROLES: "roles",

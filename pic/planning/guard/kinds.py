@@ -259,6 +259,14 @@ class WiderAccess(_AccessChange):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class Return(WiderAccess):
+    """Someone would get in again whom an administrator has taken off a list in the dashboard.
+
+    A returning name waits alone, so `parts` has none of the lists of names.
+    """
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class VisibilityChange(_AccessChange):
     """A host becomes private (only for VPN clients) or public, and so gets another resource."""
 

@@ -292,6 +292,7 @@ class HostSubjects:
             stack=stack,
             objects=objects,
             is_confirmed=is_confirmed,
+            confirmed_lists=self._memory.list_confirmed_lists(host),
             credentials_to_clear=credentials_to_clear,
             is_awaited=is_awaited,
         )

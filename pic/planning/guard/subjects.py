@@ -14,11 +14,12 @@ it lists the owning namespaces. Behind a Gateway, the resource is in the Gateway
 the namespaces of the routes that own the host are called its `tenants`.
 """
 
+from collections.abc import Collection
 from dataclasses import dataclass, replace
 from operator import attrgetter
 
 from pic.model.access_control.access import Access
-from pic.model.access_control.policy import LOGINS, OPEN, AccessPolicy, Part
+from pic.model.access_control.policy import LISTS, LOGINS, OPEN, AccessPolicy, Part
 from pic.model.access_control.secrets import Stamp
 from pic.model.marks import FlagMark
 from pic.model.notices import Ref
@@ -51,6 +52,7 @@ class HostSubject:
             plan takes over, or one that is being deleted.
         is_confirmed: Whether pic's last write of the host to Pangolin is known to be complete. A
             write takes several requests, so a failed or killed run may leave it unconfirmed.
+        confirmed_lists: The lists for which that is known, since the write has spared them.
         credentials_to_clear: The credentials (password, PIN or basic authentication) that an
             unconfirmed write was meant to remove.
         is_awaited: Whether its source may just not have arrived yet, as in a rebuilt cluster.
@@ -63,6 +65,7 @@ class HostSubject:
     stack: str = ""
     objects: tuple[LiveResource, ...] = ()
     is_confirmed: bool = True
+    confirmed_lists: Collection[Part] = LISTS
     credentials_to_clear: frozenset[str] = frozenset()
     is_awaited: bool = False
 
@@ -118,8 +121,8 @@ class HostSubject:
                 policy = policy.with_part(Part(credential), None)
         if self.live and self.live.is_observed:
             policy = effective_access.without_unnamed_members(policy, entry, self.planned)
-        if self.live and self.is_confirmed:
-            policy = cut_lists.with_live_lists(policy, entry, self.live)
+        if self.live:
+            policy = cut_lists.with_live_lists(policy, entry, self.live, self.confirmed_lists)
         if self.live and self.planned:
             policy = effective_access.with_adopted_rules(policy, entry, self.live, self.planned)
         if serving and self.planned and not self.is_confirmed:
@@ -140,8 +143,8 @@ class HostSubject:
     def cut_lists(self) -> Access:
         """What an administrator has taken off the host's lists (`hosts.cut_lists`)."""
         # A write of pic's that did not arrive is no edit in the dashboard.
-        if self.live and self.is_confirmed:
-            return cut_lists.find_cut_lists(self.entry, self.live)
+        if self.live:
+            return cut_lists.find_cut_lists(self.entry, self.live, self.confirmed_lists)
         return self.entry.cut_lists
 
     def compare_access(self, resource: Resource) -> tuple[AccessPolicy, AccessPolicy]:

@@ -1,37 +1,40 @@
 """Finds whom an administrator has taken off a host's lists in Pangolin's dashboard. No I/O.
 
-pic must not let such a visitor in again by itself, so the shorter list counts as the approved one.
-That is so only if it admits nobody else. Any other list is an edit that pic repairs.
+pic must not let such a visitor in again by itself. Each name, address and `allow` rule is judged
+alone, so the approved list has those that both pic's list and the dashboard's admit.
 
 A hold deploys the shorter list, and the register then has that. So `HostEntry.cut_lists` keeps what
 was taken off. If the administrator puts it back, it counts as approved again.
 """
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from pic.model.access_control.access import DENY, NO_ACCESS, Access, parse_rule
+from pic.model.access_control import rule_proof
+from pic.model.access_control.access import ALLOW, DENY, NO_ACCESS, Access, parse_rule
 from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
-from pic.model.access_control.rule_lists import RuleAdded
-from pic.model.access_control.widening import WayInAdded, Widening, is_admitted
+from pic.model.access_control.rule_lists import RuleAdded, Rules
+from pic.model.access_control.widening import WayInAdded, Widening, is_admitted, list_common_members
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource
 from pic.planning.hosts import effective_access
 
 
 class _LiveList(NamedTuple):
-    """A list in Pangolin that admits nobody beyond pic's, with what `cut_lists` keeps for it."""
+    """What is left of one of pic's lists in Pangolin, with what `cut_lists` keeps for it."""
 
     part: Part
     entries: tuple[Any, ...]
     cut: tuple[Any, ...]
 
 
-def with_live_lists(approved: AccessPolicy, entry: HostEntry, live: LiveResource) -> AccessPolicy:
-    """Return the approved policy of a confirmed write, with the lists as the dashboard cut them."""
-    for part, entries, _ in _find_live_lists(entry, live):
-        if part is Part.EMAILS and not entries:
+def with_live_lists(
+    approved: AccessPolicy, entry: HostEntry, live: LiveResource, confirmed: Collection[Part]
+) -> AccessPolicy:
+    """Return the approved policy, with the `confirmed` lists as the dashboard has cut them."""
+    for part, entries, _ in _find_live_lists(entry, live, confirmed):
+        if part is Part.EMAILS and not live.policy.emails:
             # pic cannot write a whitelist that is on and empty, so it leaves this one alone.
             approved = approved.with_parts_from(replace(live.policy, managed=frozenset()), [part])
         else:
@@ -39,10 +42,10 @@ def with_live_lists(approved: AccessPolicy, entry: HostEntry, live: LiveResource
     return approved
 
 
-def find_cut_lists(entry: HostEntry, live: LiveResource) -> Access:
-    """Return the value of `HostEntry.cut_lists` for a host whose last write is confirmed."""
+def find_cut_lists(entry: HostEntry, live: LiveResource, confirmed: Collection[Part]) -> Access:
+    """Return the value of `HostEntry.cut_lists`, in which only the `confirmed` lists change."""
     found: dict[str, Any] = {
-        part.value: cut or None for part, _, cut in _find_live_lists(entry, live)
+        part.value: cut or None for part, _, cut in _find_live_lists(entry, live, confirmed)
     }
     cut_lists = replace(entry.cut_lists, **found)
     return NO_ACCESS if cut_lists == NO_ACCESS else cut_lists
@@ -61,14 +64,16 @@ def is_return(widening: Widening, cut_lists: Access) -> bool:
             return False
 
 
-def _find_live_lists(entry: HostEntry, live: LiveResource) -> Iterator[_LiveList]:
+def _find_live_lists(
+    entry: HostEntry, live: LiveResource, confirmed: Collection[Part]
+) -> Iterator[_LiveList]:
     """Yield each list that the dashboard has cut, or has made whole again."""
     if not live.is_observed or live.offered or live.is_bare or live.policy.shared:
         return
     for part in (*MEMBERS, Part.EMAILS):
-        if members := _compare_members(part, entry, live):
+        if part in confirmed and (members := _compare_members(part, entry, live)):
             yield members
-    if rules := _compare_rules(entry, live):
+    if Part.RULES in confirmed and (rules := _compare_rules(entry, live)):
         yield rules
 
 
@@ -84,8 +89,8 @@ def _compare_members(part: Part, entry: HostEntry, live: LiveResource) -> _LiveL
     if part is Part.USERS:
         whole = live.drop_departed_users(whole)
     cut = tuple(member for member in whole if not is_admitted(member, present))
-    admits_others = not all(is_admitted(member, whole) for member in present)
-    return None if admits_others or not (cut or cut_before) else _LiveList(part, present, cut)
+    common = list_common_members([whole, present])
+    return _LiveList(part, common, cut) if cut or cut_before else None
 
 
 def _compare_rules(entry: HostEntry, live: LiveResource) -> _LiveList | None:
@@ -99,11 +104,29 @@ def _compare_rules(entry: HostEntry, live: LiveResource) -> _LiveList | None:
     # The login counts as pic has set it, even if the dashboard has switched it off as well.
     policy = replace(live.policy, sso=live.policy.sso or entry.sso)
     # A list with further denials and their exceptions is held already (`guard.dashboard_rules`).
-    is_replaced = effective_access.has_stricter_live_rules(entry, live, policy)
-    if is_replaced or effective_access.widens_rules(policy, whole, present):
+    if effective_access.has_stricter_live_rules(entry, live, policy):
         return None
+    if effective_access.widens_rules(policy, whole, present):
+        return _compare_widened_rules(policy, whole)
     is_cut = effective_access.widens_rules(policy, present, whole)
     if not (is_cut or entry.cut_lists.rules):
         return None
     # The order of the rules decides whether a later list admits anyone else, so all of them stay.
     return _LiveList(Part.RULES, present, whole if is_cut else ())
+
+
+def _compare_widened_rules(policy: AccessPolicy, whole: Rules) -> _LiveList | None:
+    """Return pic's list without the `allow` rules that a wider list from the dashboard lacks."""
+    present = policy.rules
+    allowing = [rule for rule in present if rule.action == ALLOW]
+    kept = tuple(
+        rule
+        for rule in whole
+        if rule.action != ALLOW or any(rule_proof.includes(other, rule) for other in allowing)
+    )
+    # Rules that are switched off are no list. And the visitors of a missing rule may still get in.
+    without_new_denials = tuple(rule for rule in present if rule.action != DENY or rule in whole)
+    is_cut = present and effective_access.widens_rules(policy, without_new_denials, whole)
+    if not is_cut or kept == whole:
+        return None
+    return _LiveList(Part.RULES, effective_access.with_denials(kept, present), whole)

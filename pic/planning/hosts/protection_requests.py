@@ -84,9 +84,14 @@ def _list_requests(
             )
         cause = replace(NO_LOGIN, fix=advice).with_source(title)
         yield ProtectionRequest(source.about, cause, coverage_with_login)
-    elif _only_allows(rules_alone.rules) and all(rule.names_visitors for rule in rules_alone.rules):
+    elif only_allows_addresses(rules_alone.rules):
         yield ProtectionRequest(source.about, _make_allow_list_cause(source, rules_alone.rules))
     yield from unclear_protection.list_unapplied_requests(source, options)
+
+
+def only_allows_addresses(rules: Rules) -> bool:
+    """Say whether a list is surely meant as an allow list, and lacks its ending."""
+    return _only_allows(rules) and all(rule.names_visitors for rule in rules)
 
 
 def _only_allows(rules: Rules) -> bool:

@@ -20,9 +20,11 @@ from pic.model import formats
 from pic.model.access_control import unmanaged
 from pic.model.access_control.access import Access, HeaderNames, list_header_names
 from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part, is_address_list
+from pic.model.ingress import parse_service_addresses
 from pic.model.pass_through import HOST_HEADER
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource
+from pic.planning.ownership.edits import has_edited_backends
 from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.planning.ownership.memory import Memory
 
@@ -38,7 +40,18 @@ def describe_settings(live: LiveResource, memory: Memory) -> list[str]:
     if live.policy.emails == () and not entry.access.emails:
         # The whitelist is on, and its addresses are unread or there are none.
         phrases.append(formats.LOST_WHITELIST)
+    phrases += _describe_backends(live, entry)
     return [*phrases, *_describe_headers(live.headers, own), *live.list_additions(own)]
+
+
+def _describe_backends(live: LiveResource, entry: HostEntry) -> list[str]:
+    """Return a phrase for each backend outside the cluster, if the backends are not pic's own."""
+    outside = [
+        f"the target {backend.address}"
+        for backend in live.spec.targets
+        if not (backend.is_closed or any(parse_service_addresses([backend.ip])))
+    ]
+    return list(dict.fromkeys(outside)) if outside and has_edited_backends(live, entry) else []
 
 
 def find_access(live: LiveResource, memory: Memory) -> AccessPolicy:

@@ -15,13 +15,13 @@ confirmed, which means that a run has seen the write complete. A further ConfigM
 writes, names the hosts whose last write is unconfirmed.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
 from pic.model import names
 from pic.model.access_control.access import NO_ACCESS, Access
-from pic.model.access_control.policy import OPEN
+from pic.model.access_control.policy import LISTS, OPEN, Part
 from pic.model.ingress import Key
 from pic.model.marks import FlagMark
 from pic.model.notices import Held
@@ -148,6 +148,14 @@ class Memory:
         # If pic could not store the record of writes, the entry's `spec_hash` says that the write
         # is unconfirmed.
         return not is_in_write_record and self._find_access_to_clear_in_entry(host) is None
+
+    def list_confirmed_lists(self, host: str) -> Collection[Part]:
+        """Return the lists of a host that Pangolin is known to have had as its entry says."""
+        if self.is_confirmed(host):
+            return LISTS
+        is_recorded = not self.writes.is_all and self._find_access_to_clear_in_entry(host) is None
+        spared = self.writes.spared.get(host, ()) if is_recorded else ()
+        return [part for part in LISTS if part in spared]
 
     def is_inferred(self, name: str) -> bool:
         """Say whether pic knows that a host or record is ours only from its marker.

@@ -17,7 +17,9 @@ from dataclasses import replace
 from typing import Any
 
 from pic.model.access_control.access import CREDENTIALS, NO_ACCESS, Access
+from pic.model.access_control.policy import LISTS, Part
 from pic.model.backends import CHECK_OFF
+from pic.model.register import HostEntry
 from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
 from pic.planning.ownership.memory import Memory
@@ -40,6 +42,28 @@ def find_uncleared_access(resource: Resource, live: LiveResource, memory: Memory
     if live.pangolin_id.public:
         already_removed["private"] = None
     return replace(to_clear, **already_removed).without_parts_of(resource.spec.access)
+
+
+def find_spared_lists(
+    planned: HostEntry | None, live: LiveResource, memory: Memory
+) -> frozenset[str]:
+    """Return the lists of a host to which a write adds nothing, so its failure takes nobody off."""
+    old = memory.register.hosts.get(live.host)
+    if not (planned and old and live.is_observed) or live.offered or live.is_bare:
+        return frozenset()
+    if old.key != planned.key or live.policy.private != bool(planned.access.private):
+        return frozenset()
+
+    def is_spared(part: Part) -> bool:
+        wanted = getattr(planned.access, part) or ()
+        if not live.get_knowledge(part).is_read or live.policy.shared:
+            is_same = wanted == (getattr(old.access, part) or ())
+            return is_same and part in memory.list_confirmed_lists(live.host)
+        present = getattr(live.policy, part) or ()
+        # pic writes rules one by one, so any change of them may stop half-way.
+        return wanted == present if part is Part.RULES else set(wanted).issubset(present)
+
+    return frozenset(part for part in LISTS if getattr(planned.access, part) and is_spared(part))
 
 
 def with_access_cleared(

@@ -1,4 +1,4 @@
-"""Says whether a live host admits anyone who should stay out. No other code decides that. No I/O.
+"""Says whether a live host admits anyone who should stay out. No I/O.
 
 The answer depends only on the expected access and on what pic has read of the host. It does not
 depend on why the two differ, so it also finds what has got past the guard.
@@ -45,6 +45,7 @@ class ExpectedAccess:
         reduced: The policy without the further ways in that the obstacles are about; None if they
             may be about more. A host that meets it has no gap.
         requires_removal: Whether it is a port that has to go, since a port has no login or block.
+        names_visitors: Whether annotations say who passes the login, which `sso` alone does not.
         missed_denials: Why some `deny` rules of the policy do not stop what they mean.
     """
 
@@ -55,6 +56,7 @@ class ExpectedAccess:
     is_deployed: bool = False
     reduced: AccessPolicy | None = None
     requires_removal: bool = False
+    names_visitors: bool = False
     missed_denials: Sequence[Cause] = ()
 
     @property

@@ -13,13 +13,14 @@ from pic.cluster.status import StatusRow
 from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.model import names
-from pic.model.access_control.policy import UNKNOWN, Part
+from pic.model.access_control.policy import UNKNOWN, AccessLevel, Part
 from pic.model.notices import Reason
 from pic.model.problems import HostProblem, ReadyState, make_gap, make_unverified
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource
 from pic.model.troubles import Cause
 from pic.planning.desired import Claimants
+from pic.planning.hosts.protection_requests import make_only_allowing_cause, only_allows_addresses
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import has_lost_conflict
 from pic.planning.sources.selection import check_host_policy
@@ -108,11 +109,19 @@ def _check_resource(expected: ExpectedAccess, live: LiveResource) -> list[HostPr
     if live.policy.private and expected.policy.blocked:
         text = "the members of a private resource get past its block"
         return [make_gap(Cause("", text, facts=(f"{Part.PRIVATE} {live.pangolin_id}",)))]
+    if live.policy.private and expected.names_visitors:
+        text = "a private resource has the same host, and lets its own members in"
+        return [make_gap(Cause("", text, facts=(f"{Part.PRIVATE} {live.pangolin_id}",)))]
     # For its own hosts, pic remembers what it has not read. Here it has nothing to remember.
     if not live.routing.is_read:
         why = live.routing.why or "it has not read the resource yet"
         return [make_unverified(f"pic does not know who gets in: {why}")]
-    return list(find_gaps(expected, live))
+    gaps = list(find_gaps(expected, live))
+    rules = expected.policy.rules
+    # pic would block a host of its own for such a list.
+    if not gaps and only_allows_addresses(rules) and live.policy.level is AccessLevel.PUBLIC:
+        return [make_gap(make_only_allowing_cause(rules))]
+    return gaps
 
 
 def _choose_advice(context: RunContext, live: LiveResource) -> str:

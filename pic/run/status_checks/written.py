@@ -30,6 +30,8 @@ from pic.targets import registry as targets
 lazy from pic.planning.hosts import rule_doubts
 lazy from pic.planning.hosts.role_slips import RoleSlips
 
+_NAMING = [part for part in OPTIONAL if part is not Part.RULES]
+
 
 class WrittenAccessReader:
     """Reads the expected access of each live host of one run."""
@@ -103,6 +105,7 @@ class WrittenAccessReader:
         sso = access_merge.has_sso(options) or (entry.sso and Part.SSO in unseen)
         if self._settings.default_login and not any(map(logins.decides_login, options)):
             sso = self._needs_default_login(sources, live, entry)
+        names_visitors = any(getattr(access, part) is not None for part in _NAMING)
         access = self._fill_unnamed_parts(access, entry, unseen)
         is_blocked = any(source_options.block_access for source_options in options)
         policy = make_declared_policy(access, sso=sso, blocked=is_blocked)
@@ -115,6 +118,7 @@ class WrittenAccessReader:
         return ExpectedAccess(
             policy=policy,
             reduced=reduced,
+            names_visitors=names_visitors,
             requires_login=any(source_options.require_login for source_options in options),
             obstacles=(*obstacles, *unmet_keys),
             outdated=_find_outdated_credentials(access, live, self.memory),

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from pic.core.errors import PangolinError
 from pic.model import field_paths, names
+from pic.model.access_control.policy import LISTS
 from pic.model.access_control.secrets import Stamp
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import Plan
@@ -137,6 +138,8 @@ def _build_declaration(
     properties = {**inputs.encode(wanted), OBJECT: "/".join(resource.key)}
     if routing.why:
         properties[UNREAD] = routing.why
+    elif live and _would_write_unread_list(resource, live):
+        properties[UNREAD] = live.read_failure
     if live and _lacks_secret(resource, secrets):
         properties[KEEPS_CREDENTIALS] = True
     if resource.host in blocked and not wanted.block:
@@ -150,6 +153,17 @@ def _build_declaration(
     import_id = str(live.pangolin_id) if live and resource.adopts and not is_replaced else ""
     # The engine hangs if a delete fails that it has put first. A failed create is a plain failure.
     return Declaration(resource.host, properties, import_id, creates_first=is_replaced)
+
+
+def _would_write_unread_list(resource: Resource, live: LiveResource) -> bool:
+    """Say whether a failed request may hide an edit of a list that pic sets.
+
+    The provider's own read might succeed, and it would then undo what the guard has not seen. So it
+    only sends a block or a first login.
+    """
+    has_failed = bool(live.read_failure and live.access.why)
+    is_in_place = live.pangolin_id.private == bool(resource.spec.access.private)
+    return has_failed and is_in_place and not resource.spec.policy.managed.isdisjoint(LISTS)
 
 
 def _with_dashboard_host(wanted: Wanted, published: Published, live: LiveResource) -> Wanted:

@@ -25,6 +25,7 @@ from pic.model.resources import Resource
 from pic.model.snapshot import Snapshot
 from pic.targets.pangolin_api.client import check_requests
 lazy from pic.targets.pangolin_api import sites
+lazy from pic.targets.pangolin_api.client import targets
 
 PROXY_PROTOCOL = "proxyProtocol"
 # No field of a resource. It stands for the health check's fields that pic's own check overwrites.
@@ -171,7 +172,7 @@ def list_kept_and_lost_settings(
     ]
     for site, backend in sites.list_enabled_backends(detail.targets):
         successor = planned.get(_make_backend_key(site, backend))
-        if backend.health and successor is None and _is_followed(site, backend, placed, detail):
+        if backend.health and successor is None and _is_followed(backend, placed, detail):
             settings.append((_name_check(backend), True))
         else:
             settings += _describe_health_check_outcome(backend, successor, checked)
@@ -214,13 +215,12 @@ def _has_losable_settings(detail: Detail, resource: Resource) -> bool:
     return bool(detail.disabled_rules) or (has_checks and not is_managed)
 
 
-def _is_followed(
-    site: int, live: Backend, placed: Iterable[tuple[int, Backend]], detail: Detail
-) -> bool:
-    """Say whether a backend's check follows its Service to a new path, as in `client.targets`."""
+def _is_followed(live: Backend, placed: Iterable[tuple[int, Backend]], detail: Detail) -> bool:
+    """Say whether a check moves to a new backend of its Service, as in `client.targets`."""
     present = {_make_backend_key(backend.site, backend) for backend in detail.targets}
     return any(
-        (new_site, new.ip, new.port, new.health) == (site, live.ip, live.port, None)
+        new.health is None
+        and targets.continues_backend(new, live)
         and _make_backend_key(new_site, new) not in present
         for new_site, new in placed
     )

@@ -9,7 +9,7 @@ from typing import Any, cast
 from pic.core.errors import PangolinError
 from pic.core.json_values import as_str
 from pic.model.access_control.access import Access, AccessRule
-from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
+from pic.model.access_control.policy import LISTS, MEMBERS, AccessPolicy, Part
 from pic.model.published import (
     Detail,
     DetailLevel,
@@ -216,7 +216,7 @@ def _narrow_reading(earlier: HostReading, question: Question) -> HostReading:
     unasked = {Part.LINKS, Part.CLIENTS}
     if not earlier.policy.shared:  # a shared policy comes in one response
         if question.level in _LISTS:
-            unasked.update(part for part in policies.LISTS if part not in _LISTS[question.level])
+            unasked.update(part for part in LISTS if part not in _LISTS[question.level])
         else:
             unasked.update(part for part in MEMBERS if getattr(question.managed, part) is None)
         if question.level is DetailLevel.POLICY and not question.managed.rules:

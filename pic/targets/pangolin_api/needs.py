@@ -45,8 +45,8 @@ class Needs:
         members: The roles and users, since some are named.
         private: The private resources.
         response_headers: Whether Pangolin can set them.
-        names: The private resources if the key may list them, since a new or a blocked host may
-            meet one.
+        names: The private resources if the key may list them, since one may have the name of a new
+            host, or let visitors past a block or a named login.
         credentials: The names in `access.CREDENTIALS` that are in use.
         providers: The identity providers, since one is named.
         rule_kinds: Which kinds of rule Pangolin has, since a rule depends on its version.
@@ -84,7 +84,9 @@ def find_needs(raw: RawSnapshot) -> Needs:
     """Return the lists to ask Pangolin for, judging by a cluster's sources and registers."""
     annotations = _list_source_annotations(raw)
     remembered, is_damaged = _list_remembered_parts(raw)
-    used = remembered | _list_annotated_parts(annotations)
+    annotated = _list_annotated_parts(annotations)
+    names_visitors = bool(annotated - {"rules"})
+    used = remembered | annotated
     may_be_private = any(
         _may_be_private(as_str(source_annotations[_VISIBILITY]))
         for source_annotations in annotations
@@ -105,7 +107,7 @@ def find_needs(raw: RawSnapshot) -> Needs:
         credentials=used.intersection(CREDENTIALS),
         # A damaged entry may be that of a private host. Unlike `private`, `names` makes no new host
         # wait if the key may not list the private resources.
-        names=is_damaged or any(map(_asks_for_block, annotations)),
+        names=is_damaged or names_visitors or any(map(_asks_for_block, annotations)),
         providers=any(
             f"{PREFIX}sso-provider" in source_annotations for source_annotations in annotations
         ),

@@ -9,7 +9,7 @@ from typing import Any
 
 from pic.model import names
 from pic.model.access_control.access import NO_ACCESS, Access
-from pic.model.access_control.policy import AccessPolicy, Part
+from pic.model.access_control.policy import LISTS, AccessPolicy, Part
 from pic.model.published import Detail, Members, PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.spec import HttpConfig, Spec
@@ -89,7 +89,7 @@ def build_live_policy(
         for credential, stamp in own.credentials.items()
         if credential in found.credentials
     }
-    for part in policies.LISTS:
+    for part in LISTS:
         if part is Part.EMAILS and row.whitelist is False:
             continue  # The whitelist is off, and an empty one would count as a login.
         if not found.is_read(part) and not getattr(found, part):
@@ -140,7 +140,7 @@ def _build_remembered_access(
     """
     access = entry.managed_access
     if read:
-        managed = (part for part in policies.LISTS if getattr(access, part) is not None)
+        managed = (part for part in LISTS if getattr(access, part) is not None)
         lists: dict[str, Any] = {
             part: getattr(read, part) or () for part in managed if read.is_read(part)
         }

@@ -22,7 +22,7 @@ from pic.model.read_failures import UnresponsiveTarget
 from pic.model.resource_id import ResourceId
 from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
-from pic.planning import detail_levels
+from pic.planning import dashboard_members, detail_levels
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired
 from pic.planning.hosts import effective_access
@@ -58,6 +58,7 @@ from pic.targets.pangolin_api.host import PangolinHost
 lazy from pic.backend.state import StateResource
 lazy from pic.targets.base.hooks import TargetHooks
 lazy from pic.targets.pangolin_api import (
+    absences,
     doctor,
     doctor_features,
     host_reading,
@@ -127,13 +128,16 @@ class PangolinApi(Target):
         """Return the snapshot with more details that the plan needs; the same object if none lacks.
 
         Missing lists, such as that of the roles, come first. The caller then plans and calls again.
-        Once no list is missing, this reads the single resources for which Pangolin's list leaves
-        open whether they are as planned.
+        Next, Pangolin has to confirm what they lack. Then this reads the single resources for which
+        Pangolin's list leaves open whether they are as planned.
         """
         published = snapshot.published
         if published is None:
             return snapshot
         missing_lists = needs.find_unmet_needs(snapshot, published, plan, request.memory)
+        absent = absences.find_unconfirmed(
+            published, request.memory.stored, request.read_options.deployed
+        )
         wanted = detail_levels.choose_details_to_read(
             snapshot, plan, request.memory, request.read_options
         )
@@ -141,7 +145,7 @@ class PangolinApi(Target):
         questions = [
             question for question in wanted if question.level > published.get_level(question.row.id)
         ]
-        if missing_lists == needs.NOTHING and not questions:
+        if missing_lists == needs.NOTHING and not (absent or questions):
             return snapshot
         try:
             reader = reading.open_reader(
@@ -149,6 +153,8 @@ class PangolinApi(Target):
             )
             if missing_lists != needs.NOTHING:
                 more = reading.fetch_needed_lists(reader, published, missing_lists)
+            elif absent:
+                more = absences.confirm_absences(reader, published, absent)
             else:
                 hosts = request.reader or host_reading.ApiHostReader(reader, published.members)
                 more = host_reading.fetch_readings(
@@ -241,6 +247,7 @@ class PangolinApi(Target):
         """Report take-overs, losses and leftovers, and note the last deep read in the register."""
         notices.put(*take_over.list_notices(request, plan, desired.conflicts))
         notices.put(*take_over.list_left_behind_notices(request, plan, desired.conflicts))
+        notices.put(*dashboard_members.list_removal_notices(request, plan))
         # The guard may have held a change for approval, which changes what the host loses.
         resources = forwarding.with_losses(plan.resources, request.snapshot)
         plan = replace(plan, resources=tuple(resources))

@@ -179,7 +179,7 @@ class ExplicitEdits:
     def with_objections(self, widenings: Sequence[kinds.AccessChange]) -> list[kinds.AccessChange]:
         """Return the widenings of a run, each with its `objection`. Explicit ones have none.
 
-        An objection to one widening applies to all widenings of its host.
+        An objection to one widening applies to all widenings of its host, unless it is a return.
         """
         objections = {name: self._find_objection(name) for name in collect_subject_ids(widenings)}
         losing_login = [change.subject for change in widenings if kinds.ends_login(change)]
@@ -189,7 +189,10 @@ class ExplicitEdits:
         counted = [host.id for host in losing_login if objections[host.id] is None]
         if counted and len({*counted, *self._find_recently_opened()}) > MOST_LOGINS:
             objections |= dict.fromkeys(counted, PlainObjection.MANY_LOGINS)
-        return [replace(change, objection=objections[change.subject.id]) for change in widenings]
+        return [
+            replace(change, objection=_find_return(change) or objections[change.subject.id])
+            for change in widenings
+        ]
 
     def _find_recently_opened(self) -> set[str]:
         """Return the hosts whose login the setting has removed within `pic:removalWindow`."""
@@ -250,10 +253,8 @@ class ExplicitEdits:
         found = find_widenings_to_approve(before, wanted)
         if not (edits and found):
             return PlainObjection.NO_BASELINE
-        for widening in found:
-            objection = _find_return(widening, host) or plain_meaning.find_excess(
-                widening, before, wanted
-            )
+        for widening in (it for it in found if not is_return(it, host.cut_lists)):
+            objection = plain_meaning.find_excess(widening, before, wanted)
             objection = objection or _find_accident(widening, edits)
             if objection is None and widening.ends_login:
                 objection = self._find_wish(host.planned, wanted, edits)
@@ -442,8 +443,9 @@ def _get_retried_annotations(host: HostSubject) -> AccessAnnotations:
     return {} if host.is_confirmed else host.entry.former_annotations
 
 
-def _find_return(widening: Widening, host: HostSubject) -> Objection | None:
-    return PlainObjection.TAKEN_OFF if is_return(widening, host.cut_lists) else None
+def _find_return(change: kinds.AccessChange) -> Objection | None:
+    has_return = any(widening in change.access.returns for widening in change.widenings)
+    return PlainObjection.TAKEN_OFF if has_return else None
 
 
 def _find_accident(widening: Widening, edits: Sequence[_Edit]) -> Objection | None:

@@ -4,8 +4,8 @@ A widening is a change of access that may let in someone new, such as a dropped 
 role. Reports and settings call it `weakened`. A held change is not deployed until a user approves
 it by its digest, a code that pic prints for it.
 
-A host has at most two such changes, which can be approved separately: one for the end of its login
-or its block, and one for all other widenings.
+A host has at most three such changes, which can be approved separately: the end of its login or its
+block, the return of visitors whom an administrator has taken off, and all other widenings.
 
 The access before the change comes from the deployed (`live`) host and from its entry in the
 register, the ConfigMaps in which pic remembers each host between runs. The wanted access comes from
@@ -136,7 +136,7 @@ def _loses_unmanaged(
 def _make_changes(
     request: PlanRequest, host: HostSubject, access: kinds.AccessComparison, *, is_moving: bool
 ) -> Iterator[kinds.AccessChange]:
-    """Yield a change for the lost login or block, and another for all other widenings.
+    """Yield a change each for the lost login or block, the returns, and all other widenings.
 
     A host that becomes private, or stops being private, gets a single change instead.
     """
@@ -175,9 +175,14 @@ def _make_changes(
                 unreadable.name == UNLISTED for unreadable in request.snapshot.all_unreadable
             ),
         )
-    if found.others:
-        parts = frozenset(Part) - lost_parts
-        yield kinds.WiderAccess(subject=host, access=access, widenings=found.others, parts=parts)
+    # The order of rules decides what each of them admits, so they return as a whole list.
+    rule_parts = frozenset(widening.part for widening in access.returns) & {Part.RULES}
+    returning = [it for it in found.others if it in access.returns or it.part in rule_parts]
+    if returning:
+        yield kinds.Return(subject=host, access=access, widenings=returning, parts=rule_parts)
+    if others := [widening for widening in found.others if widening not in returning]:
+        parts = frozenset(Part) - lost_parts - rule_parts
+        yield kinds.WiderAccess(subject=host, access=access, widenings=others, parts=parts)
 
 
 def report_auto_approved(

@@ -13,7 +13,9 @@ from pic.core import wording
 from pic.core.text import format_first_names
 from pic.model.access_control.access import ALLOW, CREDENTIALS, DENY, AccessRule
 from pic.model.access_control.policy import MEMBERS, Part
-from pic.model.access_control.widening import may_narrow_rules
+from pic.model.access_control.rule_lists import RuleAdded
+from pic.model.access_control.widening import WayInAdded, Widening, is_admitted, may_narrow_rules
+from pic.model.formats import format_way_in
 from pic.model.names import INGRESS
 from pic.model.register import Barrier
 from pic.planning.guard import kinds
@@ -125,6 +127,8 @@ def describe_wider_access(
         # The default text says that the host keeps its roles or users. But a host with only `sso`
         # admits just administrators, and has no roles or users to keep.
         meanwhile = f"lets in no further {' or '.join(parts)}"
+        if isinstance(change, kinds.Return):
+            meanwhile = "keeps out whom the dashboard has taken off"
     elif Part.RULES in parts and may_narrow_rules(change.access.before):
         meanwhile = "admits only visitors whom both its old and its new access admit"
     reason = _with_judgement(_explain_wider_access(change, is_certain=is_certain), change)
@@ -137,10 +141,12 @@ def _explain_wider_access(
     _, new = format_old_and_new(change)
     remarks = dict.fromkeys(widening.remark for widening in change.widenings if widening.remark)
     reason = "; ".join((f"more visitors would get in: {new}", *remarks))
-    if change.access.returns:
+    returns = [widening for widening in change.widenings if widening in change.access.returns]
+    if returns:
         reason += (
-            ". Pangolin no longer has that, so someone has taken it off in the dashboard. To keep"
-            " it off, remove it from the annotation"
+            f". Pangolin no longer has {_name_cut_entries(change, returns)}. Someone has taken that"
+            " off in the dashboard, or has restored an older backup. To keep it off, remove it from"
+            " the annotation"
         )
     before = change.access.before
     waiting = []
@@ -157,6 +163,23 @@ def _explain_wider_access(
     if change.subject.is_new_second_name:
         return join_reasons(reason, _explain_second_name(change))
     return _with_unmanaged_loss(reason, change)
+
+
+def _name_cut_entries(change: kinds.AccessChange, returns: Sequence[Widening]) -> str:
+    """Name what was taken off. A returning `*@example.com` may stand for a single address."""
+    names: list[str] = []
+    for widening in returns:
+        match widening.edit:
+            case WayInAdded(member) if member:
+                cut = getattr(change.subject.cut_lists, widening.part)
+                names += (
+                    format_way_in(widening.part, it) for it in cut if is_admitted(it, [member])
+                )
+            case RuleAdded(rule):
+                names.append(rule)
+            case _:
+                pass
+    return format_first_names(names)
 
 
 def _list_stricter_edits(kept: Sequence[AccessRule], wanted: Sequence[AccessRule]) -> list[str]:

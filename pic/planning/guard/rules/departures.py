@@ -10,6 +10,7 @@ from pic.model.resources import LiveResource, Resource
 from pic.planning.guard import kinds
 from pic.planning.guard.rules.cases import GuardRun, HostCase
 from pic.planning.guard.subjects import HostSubject
+from pic.planning.ownership.edits import has_edited_backends
 from pic.planning.ownership.inventory import make_live_form
 from pic.planning.ownership.live_entries import with_protection_by_others
 
@@ -86,7 +87,11 @@ def _make_closed_entry(run: GuardRun, host: HostSubject) -> HostEntry:
     # there. It records a block from outside pic as pic's own, so that lifting it needs an approval.
     entry = replace(host.entry, block_access=host.approved.blocked)
     entry = with_protection_by_others(entry, host.approved)
-    entry = replace(entry, gone="", spec_hash=serialise.UNSETTLED, reopened=False)
+    spec_hash = serialise.UNSETTLED
+    if host.live and has_edited_backends(host.live, host.entry):
+        # Only this hash tells the next run that a backend is from the dashboard.
+        spec_hash = serialise.parse_deployed_hash(entry.spec_hash) + serialise.EDITED
+    entry = replace(entry, gone="", spec_hash=spec_hash, reopened=False)
     if entry.closed:
         return entry
     # A host that only turns private does not count towards the limit on removals.

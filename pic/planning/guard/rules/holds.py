@@ -14,6 +14,7 @@ from dataclasses import replace
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import AccessPolicy, Part
 from pic.model.access_control.widening import (
+    WayInAdded,
     find_widenings,
     find_widenings_to_approve,
     restrict_policy,
@@ -111,7 +112,7 @@ def _make_partial_hold(
         held_parts = frozenset(Part)
     # The held parts of the access, such as the roles or the rules, stay as they were approved. All
     # others follow the plan.
-    allowed = wanted.with_parts_from(host.approved, held_parts)
+    allowed = _settle_returns(wanted.with_parts_from(host.approved, held_parts), host, changes)
     # A widening has `ignores_limit` if it ends protection that someone has set outside pic.
     if host.current is None and (
         credentials_from_other_namespace or any(change.ignores_limit for change in changes)
@@ -124,6 +125,24 @@ def _make_partial_hold(
             return Absent()
         resource = _with_live_backends(resource, host.live, is_private=wanted.private)
     return _make_widening_hold(resource, host, allowed=allowed, wanted=wanted)
+
+
+def _settle_returns(
+    allowed: AccessPolicy, host: HostSubject, held: Sequence[GuardedChange]
+) -> AccessPolicy:
+    """Return a policy without the returning names if their change is held, and else with them."""
+    of_access = [change for change in held if isinstance(change, kinds.WiderAccess)]
+    is_held = any(isinstance(change, kinds.Return) for change in of_access)
+    for widening in of_access[0].access.returns if of_access else ():
+        if isinstance(widening.edit, WayInAdded) and (member := widening.edit.member):
+            names = set(getattr(allowed, widening.part) or ())
+            if is_held:
+                # A returning `*@example.com` may have replaced addresses that are approved.
+                names = names.union(getattr(host.approved, widening.part) or ()) - {member}
+            else:
+                names.add(member)
+            allowed = allowed.with_part(widening.part, tuple(sorted(names)))
+    return allowed
 
 
 def _compute_policy_without_credentials(

@@ -16,7 +16,7 @@ from typing import Any
 from pic.core.errors import PangolinError
 from pic.core.json_values import MalformedError, Raw, as_list, as_map
 from pic.model.access_control.access import Access, Asked
-from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
+from pic.model.access_control.policy import LISTS, MEMBERS, AccessPolicy, Part
 from pic.model.published import Members, PublicResource
 from pic.targets.pangolin_api import access
 from pic.targets.pangolin_api.client import parse, private, reading, responses
@@ -29,8 +29,6 @@ from pic.targets.pangolin_api.client.errors import (
 from pic.targets.pangolin_api.client.model import BLOCK, INLINE, POLICY, RULED, SSO, WHITELIST, Live
 from pic.targets.pangolin_api.client.reading import PAGE, POLICY_ACTION, Reader
 
-# Each of these takes a request of its own.
-LISTS = (Part.RULES, *MEMBERS, Part.EMAILS)
 # The lists that keep visitors out.
 PROTECTION = (Part.RULES, Part.EMAILS)
 EVERYTHING = (*LISTS, Part.LINKS, Part.CLIENTS)

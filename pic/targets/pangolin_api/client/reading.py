@@ -1,7 +1,7 @@
 """Reads the lists of the organisation, and one resource with its backends and its access.
 
 A list has two forms of paging. Both fall back to defaults without an error, so a list counts only
-when it is as long as its own total, with each id once.
+when it is as long as the total on each of its pages, with each id once.
 
 From Pangolin 1.19 on, a resource keeps its access settings in an inline policy of its own, or uses
 a shared policy.
@@ -268,6 +268,23 @@ class Reader:
             return False
         return True
 
+    def has_role(self, role: str) -> bool:
+        """Say whether the organisation has the role with an id, by one request."""
+        path = f"/role/{quote(role, safe='')}"
+        response = self._send_get(path)
+        # Pangolin looks the role and its organisation up before it checks the key's permission.
+        if response.status in (403, 404):
+            return responses.lacks_action(response)
+        return responses.require_data(response, f"GET {path}", "getRole").get("orgId") == self.org
+
+    def has_user(self, user: str) -> bool:
+        """Say whether the organisation has the user with an id; False if the key may not ask."""
+        path = f"{self.org_path}/user/{quote(user, safe='')}"
+        response = self._send_get(path)
+        if response.status in (403, 404):
+            return False
+        return responses.require_data(response, f"GET {path}", "getOrgUser").get("userId") == user
+
     @property
     def org_path(self) -> str:
         """The path of the organisation."""
@@ -427,17 +444,20 @@ class Reader:
             rows: list[Row] = []
             page = 0
             total = 1
+            totals = set()
             while len(rows) < total:
                 response = self._send_get(path, paging(page, len(rows)))
                 data = responses.require_data(response, f"GET {path}", action)
                 more, total = self._parse_rows(data, name, path, parse_row)
+                totals.add(total)
                 if not more:
                     break
                 rows += more
                 page += 1
             # Rows are sorted by a name that need not be unique, so a row can be on two pages.
             distinct = len(set(map(repr, rows)))
-            if len(rows) == distinct == total:
+            # A row that is deleted between two pages moves another one to the page before.
+            if totals == {len(rows)} == {distinct}:
                 return tuple(rows)
         raise PangolinError(
             f"GET {path} returned {distinct} of {total} rows, because the list changed while"

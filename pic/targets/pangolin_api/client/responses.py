@@ -77,7 +77,7 @@ def without_message(response: ApiResponse) -> ApiResponse:
     """
     if response.body is None:
         return replace(response, text="")
-    if _lacks_action(response):
+    if lacks_action(response):
         message = _LACKS_ACTION  # so `require_data` still recognises a missing permission
     else:
         message = "pic does not show the answer, because it may contain a secret"
@@ -91,7 +91,7 @@ def mask_secret(response: ApiResponse, secret: str) -> ApiResponse:
     of it, even if it is cut short. Any other secret could come back in too many forms, so then
     the whole message is hidden.
     """
-    if _lacks_action(response) or not _PLAIN_SECRET.fullmatch(secret):
+    if lacks_action(response) or not _PLAIN_SECRET.fullmatch(secret):
         return without_message(response)
     pieces = {secret[at : at + _PIECE].lower() for at in range(len(secret) - _PIECE + 1)}
 
@@ -108,7 +108,7 @@ def mask_secret(response: ApiResponse, secret: str) -> ApiResponse:
 
 def refuses_route(response: ApiResponse) -> bool:
     """Say whether the same request would fail for every other resource too."""
-    return _lacks_action(response) or _lacks_route(response)
+    return lacks_action(response) or _lacks_route(response)
 
 
 def needs_root(response: ApiResponse) -> bool:
@@ -116,7 +116,8 @@ def needs_root(response: ApiResponse) -> bool:
     return _is_forbidden_by_pangolin(response) and _LACKS_ROOT in quote_message(response)
 
 
-def _lacks_action(response: ApiResponse) -> bool:
+def lacks_action(response: ApiResponse) -> bool:
+    """Say whether a request was refused only because the key lacks its permission."""
     return _is_forbidden_by_pangolin(response) and _LACKS_ACTION in quote_message(response)
 
 

@@ -56,7 +56,8 @@ def compute_changes(
 
     A backend whose address or path differs is another backend: the new one comes before the old one
     goes. There are two exceptions for what someone has made in the dashboard. A backend with a
-    health check moves to a new path in place, and so keeps that check. A disabled backend stays.
+    health check moves in place to a new path, port or site of its Service, and so keeps that check.
+    A disabled backend stays.
 
     Args:
         live: The backends that Pangolin has.
@@ -76,9 +77,11 @@ def compute_changes(
     updates: list[tuple[int, Raw]] = []
     for backend in dict.fromkeys(wanted):
         body = _build_body(backend)
-        match = next((row for row in unmatched if _can_update_in_place(row.fields, body)), None)
-        if backend.health is None and _make_identity_key(body) not in present:
-            match = _find_checked_predecessor(body, unmatched, staying)
+        match = None
+        if _make_identity_key(body) in present:
+            match = next((row for row in unmatched if _can_update_in_place(row.fields, body)), None)
+        elif backend.health is None:
+            match = _find_checked_predecessor(backend, unmatched, staying)
         live_fields: Raw = match.fields if match else {}
         # A body that does not mention the check leaves the live one as it is.
         has_checks |= bool(body.get("hcEnabled", live_fields.get("hcEnabled")))
@@ -88,6 +91,7 @@ def compute_changes(
             new_bodies[backend] = body
             continue
         unmatched.remove(match)
+        body = _with_following_check(body, backend, live_fields)
         if _has_check(match.fields, backend.health):
             body = _build_body(replace(backend, health=None))
         if any(
@@ -116,15 +120,33 @@ def compute_changes(
 
 
 def _find_checked_predecessor(
-    body: Raw, rows: Iterable[LiveBackend], staying: Collection[tuple[object, ...]]
+    backend: Backend, rows: Iterable[LiveBackend], staying: Collection[tuple[object, ...]]
 ) -> LiveBackend | None:
-    """Return a live backend with a health check that has the address of a new one, and would go."""
+    """Return the likest live backend with a health check that a new one continues, and would go."""
+    by_likeness: dict[tuple[bool, ...], LiveBackend] = {}
     for row in rows:
-        is_same = all(row.fields.get(name) == body[name] for name in ("siteId", "ip", "port"))
         has_check = row.is_enabled and row.fields.get("hcEnabled") is True
-        if is_same and has_check and _make_identity_key(row.fields) not in staying:
-            return row
-    return None
+        if has_check and _make_identity_key(row.fields) not in staying:
+            old = decode_backend(row.fields)
+            if continues_backend(backend, old):
+                same = (
+                    old.port == backend.port,
+                    old.path == backend.path,
+                    old.site == backend.site,
+                )
+                by_likeness.setdefault(same, row)
+    return by_likeness[max(by_likeness)] if by_likeness else None
+
+
+def continues_backend(new: Backend, old: Backend) -> bool:
+    """Say whether a backend is the same Service as an old one, at the same port or path."""
+    return new.ip == old.ip and (new.port == old.port or new.path == old.path)
+
+
+def _with_following_check(body: Raw, backend: Backend, live: Raw) -> Raw:
+    """Return a body with which a check from the dashboard stays at the backend's own port."""
+    is_moved = live.get("hcPort") == live.get("port") != backend.port
+    return {**body, "hcPort": backend.port} if is_moved and backend.health is None else body
 
 
 def _select_fields(row: Raw, names: frozenset[str]) -> Raw:
@@ -162,7 +184,7 @@ def _find_earlier_check(
     """
     going_ids = {row.id for row in going}
     by_likeness: dict[tuple[bool, ...], Raw] = {}
-    for row in live:
+    for row in (row for row in live if row.fields.get("hcEnabled") is True):
         old = decode_backend(row.fields)
         same = (old.path == backend.path, old.ip == backend.ip, old.port == backend.port)
         is_related = row.id in going_ids or all(same)

@@ -450,9 +450,9 @@ def remove_resource(link: SharedClient, number: ResourceId, state: Raw) -> None:
         is_killed_create = False
     else:
         return
-    if resource.is_superseded(nice_id, state):
+    # A restored Pangolin gives an id again, and then pic's own resource is gone.
+    if resource.is_superseded(nice_id, state) or not resource.is_same(host, nice_id, state):
         return
-    _check_is_same_resource(number, host, nice_id, state)
     # Without a marker, pic has not finished taking the resource over, or someone has changed the
     # niceId in order to keep the resource.
     if not naming.is_marker(nice_id) and not is_killed_create:

@@ -172,12 +172,12 @@ def rename_role(host):
     dashboard.rename_role(host.server)
 
 
-def add_password(host):
-    host.edit_in_dashboard("password", value=True)
+def add_share_link(host):
+    host.edit_in_dashboard("link", value=True)
 
 
 @pytest.mark.parametrize("enter_state", [None, keep_for_a_mistake, hold_the_removal])
-@pytest.mark.parametrize("happen", [remove_ann, rename_role, add_password])
+@pytest.mark.parametrize("happen", [remove_ann, rename_role, add_share_link])
 @pytest.mark.slow
 def test_a_change_in_pangolin_that_defeats_no_annotation_is_no_error(host, enter_state, happen):
     host.deploy(**TEAM)

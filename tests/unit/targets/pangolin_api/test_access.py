@@ -246,8 +246,8 @@ def test_what_the_dashboard_changed_is_found_and_repaired(publisher: Publisher) 
     before, number, ask = on_the_server(publisher), publisher.id_of(), publisher.server.ask
     [first, *_] = publisher.server.store.rules
     ask("DELETE", f"/resource/{number}/rule/{first}")
-    ask("POST", f"/resource/{number}/roles", {"roleIds": [4]})
-    ask("POST", f"/resource/{number}/whitelist", {"emails": ["b@example.com"]})
+    ask("POST", f"/resource/{number}/roles", {"roleIds": [3, 4]})
+    ask("POST", f"/resource/{number}/whitelist", {"emails": ["a@example.com", "b@example.com"]})
 
     found = publisher.read_context(everything=True)
 

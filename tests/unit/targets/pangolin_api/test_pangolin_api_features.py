@@ -104,18 +104,18 @@ def raw(publisher, name):
 def test_a_credential_is_ours_for_as_long_as_pangolin_has_it(publisher):
     ours = lock(publisher)
     [row] = report(publisher).rows
-    assert (at_rest(publisher), row.readiness.value, row.message) == (3, "ready", "")
+    assert (at_rest(publisher), row.readiness.value, row.message) == (4, "ready", "")
 
     ours.send("POST", "/password", password=None)
     [row] = report(publisher).rows
     assert row.access == "public"
     assert says(row.message, "pic up")
     assert deploy(publisher).changes
-    assert (at_rest(publisher), ours.row().credentials) == (3, {"password"})
+    assert (at_rest(publisher), ours.row().credentials) == (4, {"password"})
 
     ours.send("POST", "/pincode", pincode="654321")
     assert not deploy(publisher).changes, "only the register notes it"
-    assert at_rest(publisher) == 3
+    assert at_rest(publisher) == 4
     assert says(report(publisher).rows[0].message)
 
 
@@ -124,7 +124,7 @@ def test_the_block_of_a_killed_rotation_is_lifted_without_an_acknowledgement(pub
     ours.send("POST", "", name=naming.format_temporary_block_name(HOST), blockAccess=True)
 
     assert deploy(publisher).plan.held == ()
-    assert (at_rest(publisher), ours.entrance().blocked) == (3, False)
+    assert (at_rest(publisher), ours.entrance().blocked) == (4, False)
 
 
 def test_ports_come_to_rest_also_after_a_lost_register(publisher):

@@ -196,13 +196,12 @@ def test_another_resource_with_the_same_id_stays() -> None:
         return [
             (await calls.read("1", state, state)).get("id"),
             await failure(calls.update("1", state, state)),
-            await failure(calls.delete("1", state)),
+            await calls.delete("1", state),
         ]
 
     with published() as (server, _):
-        found, update, delete = with_provider(server, act)
+        found, update, _ = with_provider(server, act)
         assert (found, server.writes) == (None, [])
-    assert update == delete
     assert says(update, 1, "other.example.com")
 
 

@@ -1,0 +1,47 @@
+"""Warns of the names from Pangolin's dashboard that a plan takes off one of pic's lists. No I/O."""
+
+from collections.abc import Iterator
+
+from pic.core.text import format_first_names
+from pic.model.access_control.policy import MEMBERS, Part
+from pic.model.access_control.widening import is_admitted
+from pic.model.formats import format_way_in
+from pic.model.notices import Notice, Reason
+from pic.model.plan import Plan
+from pic.model.register import HostEntry
+from pic.model.resources import LiveResource, Resource
+from pic.planning.ownership.plan_request import PlanRequest
+from pic.planning.sources.keys import PASSING, PREFIX
+
+
+def list_removal_notices(request: PlanRequest, plan: Plan) -> Iterator[Notice]:
+    """Yield a warning for each list that loses a name which pic has not put there."""
+    memory = request.memory
+    lives = {live.key: live for live in request.snapshot.live}
+    for resource in plan.resources:
+        live, entry = lives.get(resource.key), memory.register.hosts.get(resource.host)
+        if live is None or entry is None or live.offered or live.policy.shared:
+            continue
+        # After an unfinished write, a further name may be one that pic has failed to remove.
+        if not memory.is_confirmed(live.host) or memory.is_inferred(live.host):
+            continue
+        for part in (*MEMBERS, Part.EMAILS):
+            if names := _list_removed_names(part, resource, live, entry):
+                message = (
+                    f"pic removes {format_first_names(names)} from {resource.host}. No annotation"
+                    " names that, so it comes from Pangolin's dashboard or from a restored backup."
+                    f" To keep it, add it to {PREFIX}{PASSING[part]}"
+                )
+                about = resource.owners[0].about if resource.owners else live.about
+                yield Notice(Reason.EDITED_BY_HAND, about, message, resource.host)
+
+
+def _list_removed_names(
+    part: Part, resource: Resource, live: LiveResource, entry: HostEntry
+) -> list[str]:
+    planned = getattr(resource.spec.access, part)
+    if planned is None or not live.get_knowledge(part).is_read or entry.unproven_roles:
+        return []
+    known = {*planned, *(getattr(entry.access, part) or ())}
+    present = getattr(live.policy, part) or ()
+    return [format_way_in(part, name) for name in present if not is_admitted(name, known)]

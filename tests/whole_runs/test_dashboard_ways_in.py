@@ -1,0 +1,239 @@
+"""A green run means that nobody gets in whom the annotations do not name, whoever has edited."""
+
+import re
+
+import pytest
+
+from tests.histories import dashboard, doors
+from tests.histories.pangolin import ANN, BOB, DEVS, OPS
+from tests.support.visits import FAILED, HELD, HOST, OK, SHUT, visited_host
+
+pytestmark = pytest.mark.slow
+
+ROLE = {"sso_roles": "Ops"}
+TEAM = {"sso_users": "ann@example.com, bob@example.com"}
+HAND_WORD = doors.secret("password", doors.HAND)
+DOMAIN = ("*@example.org",)
+CHECK = {
+    "hcEnabled": True,
+    "hcPath": "/up",
+    "hcInterval": 30,
+    "hcPort": 80,
+    "hcHostname": "web.red.svc.cluster.local",
+    "hcMethod": "GET",
+    "hcMode": "http",
+    "hcScheme": "http",
+    "hcHealth": "healthy",
+}
+
+
+@pytest.fixture
+def app():
+    with visited_host() as visited:
+        yield visited
+
+
+def start(app, paths=None, **annotations):
+    app.write(paths, **annotations)
+    app.deploy()
+
+
+def accept(app, run):
+    return app.up("--acknowledge", ",".join(re.findall(r"--acknowledge (\w+)", run.err)))
+
+
+@pytest.mark.parametrize(
+    ("annotations", "part", "value", "named"),
+    [
+        (ROLE, "password", True, "password-secret-ref"),
+        (TEAM, "whitelist", DOMAIN, "*@example.org"),
+        ({"password_secret_ref": "door"}, "whitelist", DOMAIN, "whitelist-emails"),
+        ({"whitelist_emails": "kim@example.org"}, "password", True, "password-secret-ref"),
+        (ROLE | {"visibility": "private"}, "client", True, "machine clients"),
+    ],
+)
+def test_a_further_way_in_fails_each_run_until_it_is_accepted(app, annotations, part, value, named):
+    start(app, **annotations)
+    app.edit(part, value)
+    before = dashboard.lives(app.server.store, HOST)
+
+    runs = [app.up(), app.up()]
+
+    assert [(run.code, named in run.err) for run in runs] == [(FAILED, True)] * 2
+    assert (app.say("status")[0], named in app.say("diff")[1]) == (FAILED, True)
+    assert (accept(app, runs[1]).code, app.up().code) == (OK, OK)
+    assert dashboard.lives(app.server.store, HOST) == before
+
+
+def test_an_accepted_password_excuses_no_whitelist(app):
+    start(app, **ROLE)
+    app.edit("password", value=True)
+    accept(app, app.up())
+
+    app.edit("whitelist", DOMAIN)
+
+    assert app.up().code == FAILED
+
+
+@pytest.mark.parametrize("annotations", [{}, {"sso": "true"}, {"rules": "deny path /x/*"}])
+def test_without_named_visitors_the_dashboard_chooses(app, annotations):
+    start(app, **annotations)
+    app.edit("password", value=True)
+
+    assert (app.job().code, app.admits(password=HAND_WORD)) == (OK, True)
+
+
+def test_a_share_link_fails_no_run(app):
+    start(app, **ROLE)
+    app.edit("link", value=True)
+
+    assert (app.job().code, app.say("status")[0]) == (OK, OK)
+
+
+def test_a_private_resource_with_the_same_host_fails(app):
+    start(app, **ROLE)
+    dashboard.create(app.server, "b", {"roles": ("Devs",)}, private=True)
+    next(iter(app.server.store.private.values())).update(subdomain="a", fullDomain=HOST)
+
+    run = app.up()
+
+    assert (run.code, "a private resource has the same host" in run.err) == (FAILED, True)
+
+
+@pytest.mark.parametrize(
+    ("annotations", "edit", "old", "new"),
+    [
+        (ROLE, ("roles", ("Devs",)), {"roles": (OPS,)}, {"roles": (DEVS,)}),
+        (
+            {"whitelist_emails": "eve@example.org"},
+            ("whitelist", ("joe@example.org",)),
+            {"email": "eve@example.org"},
+            {"email": "joe@example.org"},
+        ),
+        (
+            {"sso": "true", "rules": "allow ip 192.0.2.1"},
+            ("rules", ("allow ip 192.0.2.2",)),
+            {"ip": "192.0.2.1"},
+            {"ip": "192.0.2.2"},
+        ),
+    ],
+    ids=["role", "only address", "rule"],
+)
+def test_a_replaced_entry_returns_only_with_an_approval(app, annotations, edit, old, new):
+    app.settings["autoApprove"] = "explicit"
+    start(app, **annotations)
+    app.edit(*edit)
+
+    app.up()
+    run = app.up()
+
+    assert (bool(run.report["held"]), app.admits(**old), app.admits(**new)) == (True, False, False)
+    assert (app.approve(run).code, app.admits(**old), app.admits(**new)) == (OK, True, False)
+
+
+def test_an_allow_that_the_dashboard_has_widened_is_repaired(app):
+    start(app, rules=f"allow cidr 10.1.0.0/16, {SHUT}")
+    app.edit("rules", ("allow cidr 10.0.0.0/8", *SHUT.split(", ")))
+
+    assert (app.up().code, app.admits(ip="10.1.0.1"), app.admits(ip="10.2.0.1")) == (
+        OK,
+        True,
+        False,
+    )
+
+
+def test_a_removed_name_from_the_dashboard_is_told_with_its_annotation(app):
+    start(app, **ROLE)
+    app.edit("roles", ("Ops", "Devs"))
+
+    run = app.up()
+
+    assert (run.code, app.admits(roles=(DEVS,))) == (OK, False)
+    assert re.search(r"role Devs .*dashboard.*/sso-roles", " ".join(run.err.split()))
+    assert "Devs" not in app.up().err
+
+
+def take_bob_off_and_add_ann(app):
+    start(app, sso_users="bob@example.com")
+    app.edit("users", ())
+    app.up()
+    app.write(**TEAM)
+    return app.up()
+
+
+def test_a_newcomer_does_not_wait_for_a_return(app):
+    app.settings["autoApprove"] = "explicit"
+
+    run = take_bob_off_and_add_ann(app)
+
+    (held,) = run.report["held"]
+    assert (run.code, app.admits(user=ANN), app.admits(user=BOB)) == (HELD, True, False)
+    assert "no longer has user bob@example.com. " in held["reason"]
+    assert "ann@" not in held["reason"]
+
+
+@pytest.mark.parametrize(("name", "admitted"), [("ann", (True, False)), ("bob", (False, True))])
+def test_a_return_and_a_newcomer_have_a_digest_each(app, name, admitted):
+    run = take_bob_off_and_add_ann(app)
+    (digest,) = (it["digest"] for it in run.report["held"] if f"user {name}@" in it["reason"])
+
+    run = app.up("--acknowledge", digest)
+
+    assert (run.code, (app.admits(user=ANN), app.admits(user=BOB))) == (HELD, admitted)
+    assert (app.approve(run).code, app.admits(user=ANN), app.admits(user=BOB)) == (OK, True, True)
+
+
+def test_a_domain_waits_if_it_admits_someone_who_was_taken_off(app):
+    app.settings["autoApprove"] = "explicit"
+    start(app, whitelist_emails="eve@example.org, kim@example.org")
+    app.edit("whitelist", ("kim@example.org",))
+    app.write(whitelist_emails="*@example.org, joe@example.net")
+
+    run = app.up()
+
+    visitors = ("eve@example.org", "kim@example.org", "joe@example.net")
+    assert [app.admits(email=address) for address in visitors] == [False, True, True]
+    assert "no longer has email eve@example.org" in run.report["held"][0]["reason"]
+
+
+def test_every_run_repairs_a_path_that_the_dashboard_has_widened(app):
+    start(app, {"/webhook": "web"})
+    (target,) = app.server.store.targets_of(app.id)
+    target.update(path=None, pathMatchType=None)
+
+    assert (app.up().code, app.answer("/admin"), app.answer("/webhook")) == (OK, "", "web.red")
+
+
+@pytest.mark.parametrize("login", [{}, ROLE])
+def test_a_path_to_a_missing_service_fails_only_while_the_old_one_answers(app, login):
+    start(app, {"/": "web", "/admin": "admin"}, **login)
+
+    app.write({"/": "web", "/admin": "gone"}, **login)
+
+    assert [app.up().code, app.up().code] == [FAILED] * 2
+    app.delete("Service", "admin")
+    assert app.up().code == OK
+
+
+def test_a_removal_is_held_for_a_backend_from_the_dashboard(app):
+    start(app)
+    body = {"siteId": app.server.site_id, "ip": "172.16.0.9", "port": 80, "method": "http"}
+    app.server.ask("PUT", f"/resource/{app.id}/target", body)
+
+    app.delete("Ingress", "a")
+
+    runs = [app.up(), app.up()]
+    assert [(run.code, "172.16.0.9" in run.out) for run in runs] == [(HELD, True)] * 2
+    assert (app.is_blocked, len(app.targets)) == (True, 2)
+
+
+def test_a_check_from_the_dashboard_follows_its_service_to_a_new_site(app):
+    start(app)
+    (target,) = app.server.store.targets_of(app.id)
+    target.update(CHECK)
+    old_site = target["siteId"]
+
+    app.write(tunnel_name="office")
+    app.deploy()
+
+    assert [(it["siteId"] != old_site, it["hcPath"]) for it in app.targets] == [(True, "/up")]
