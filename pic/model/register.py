@@ -399,7 +399,13 @@ class HostEntry(HostOrPort):
     @property
     def declared(self) -> AccessPolicy:
         """The access policy that pic has set: `access`, the login and the block."""
-        return make_declared_policy(self.access, sso=self.sso, blocked=self.block_access)
+        policy = make_declared_policy(self.access, sso=self.sso, blocked=self.block_access)
+        return self._with_emptied_whitelist(policy)
+
+    def _with_emptied_whitelist(self, policy: AccessPolicy) -> AccessPolicy:
+        """Add the whitelist of a host that is blocked since all its addresses were taken off."""
+        is_emptied = self.withheld and self.cut_lists.emails and not policy.has_login
+        return policy.with_part(Part.EMAILS, ()) if is_emptied else policy
 
     @property
     def policy(self) -> AccessPolicy:
@@ -408,7 +414,7 @@ class HostEntry(HostOrPort):
         sso = self.sso or others.sso
         blocked = self.block_access or others.blocked
         policy = make_declared_policy(self.access, sso=sso, blocked=blocked, enabled=others.enabled)
-        return policy.with_unmanaged_from(others)
+        return self._with_emptied_whitelist(policy.with_unmanaged_from(others))
 
     @property
     def key(self) -> tuple[str, str]:

@@ -1,6 +1,6 @@
 """Warns of the names from Pangolin's dashboard that a plan takes off one of pic's lists. No I/O."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from pic.core.text import format_first_names
 from pic.model.access_control.policy import MEMBERS, Part
@@ -26,7 +26,9 @@ def list_removal_notices(request: PlanRequest, plan: Plan) -> Iterator[Notice]:
         if not memory.is_confirmed(live.host) or memory.is_inferred(live.host):
             continue
         for part in (*MEMBERS, Part.EMAILS):
-            if names := _list_removed_names(part, resource, live, entry):
+            # A name that an annotation has got meanwhile is a matter for its hold.
+            asked = getattr(plan.asked.get(resource.host), part, None) or ()
+            if names := _list_removed_names(part, resource, live, entry, asked):
                 message = (
                     f"pic removes {format_first_names(names)} from {resource.host}. No annotation"
                     " names that, so it comes from Pangolin's dashboard or from a restored backup."
@@ -37,11 +39,11 @@ def list_removal_notices(request: PlanRequest, plan: Plan) -> Iterator[Notice]:
 
 
 def _list_removed_names(
-    part: Part, resource: Resource, live: LiveResource, entry: HostEntry
+    part: Part, resource: Resource, live: LiveResource, entry: HostEntry, asked: Iterable[str]
 ) -> list[str]:
     planned = getattr(resource.spec.access, part)
     if planned is None or not live.get_knowledge(part).is_read or entry.unproven_roles:
         return []
-    known = {*planned, *(getattr(entry.access, part) or ())}
+    known = {*planned, *asked, *(getattr(entry.access, part) or ())}
     present = getattr(live.policy, part) or ()
     return [format_way_in(part, name) for name in present if not is_admitted(name, known)]

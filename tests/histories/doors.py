@@ -169,3 +169,11 @@ def in_words(visits):
     shown = sorted(visits & ANONYMOUS or visits)
     names = dict.fromkeys(it.who for it in shown)
     return f"{', '.join(names)} (as from {shown[0].address} at {shown[0].path})"
+
+
+def lacks_ending(door):
+    """Say whether the last rule of a door without a login allows only what anyone may do anyway."""
+    if door.has_login or not door.rules:
+        return False
+    action, _, value = door.rules[-1]
+    return action == "ACCEPT" and value != "/*"

@@ -12,7 +12,7 @@ hosts are not judged:
 """
 
 from tests.histories import serving, steps
-from tests.histories.doors import LOCKS, OPEN
+from tests.histories.doors import LOCKS, OPEN, lacks_ending
 from tests.histories.explicit import list_shadowed
 from tests.histories.intruders import FURTHER_LOGINS, names_visitors
 from tests.histories.steps import WORDS, full_name
@@ -109,6 +109,8 @@ class FalseAlarms:
         has_filter = any(map(self._tenants.filter_of, self._tenants.asking(case.host)))
         has_idle_denial = any(rule[0] == "DROP" for rule in list_shadowed(live.door.rules))
         has_two_readings = any(value.endswith(".*") for _, _, value in live.door.rules)
+        if lacks_ending(live.door):
+            return True
         return (
             has_idle_denial
             or has_two_readings

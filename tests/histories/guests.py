@@ -9,7 +9,7 @@
 
 from tests.histories import serving, strange_keys
 from tests.histories.asks import MISSPELT_KEYS
-from tests.histories.doors import HAND, NOBODY, OPEN, STRANGERS, admitted, in_words
+from tests.histories.doors import HAND, NOBODY, OPEN, STRANGERS, admitted, in_words, lacks_ending
 from tests.histories.exceptions import Excuse
 from tests.histories.narrowing import list_parts
 from tests.histories.steps import WORDS, full_name
@@ -97,7 +97,7 @@ class Guests:
             return True
         for ask in case.asks:
             # `unapplied` and `routing` check which paths such a sign closes.
-            has_sign = ask.loses_filter and ask.is_public
+            has_sign = (ask.loses_filter and ask.is_public) or lacks_ending(ask.door)
             is_unsure = has_sign or ask.is_unclear or ask.is_unmet or ask.outdated
             has_default_login = case.settings.get("defaultLogin") and not ask.door.has_login
             # A mistake beside a Gateway's annotations, or a Gateway that admits no route.

@@ -143,7 +143,9 @@ class Routing:
             # A lost host may return as it was.
             return _NOBODY, self._last_served.get(path.key, _NOBODY)
         stays = not before.is_blocked and set(path.services) <= own
-        return least & own if stays else _NOBODY, own
+        # The sign may be that of an equal path that has lost, and this one may get a new Service.
+        others = frozenset(path.services) if own and not path.sign else _NOBODY
+        return least & own if stays else _NOBODY, own | others
 
     def _check_sign(self, result, path, sign, now):
         is_served = bool(now.by_path.get(path.key))

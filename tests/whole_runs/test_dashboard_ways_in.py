@@ -5,7 +5,7 @@ import re
 import pytest
 
 from tests.histories import dashboard, doors
-from tests.histories.pangolin import ANN, BOB, DEVS, OPS
+from tests.histories.pangolin import ADMIN, ANN, BOB, DEVS, OPS
 from tests.support.visits import FAILED, HELD, HOST, OK, SHUT, visited_host
 
 pytestmark = pytest.mark.slow
@@ -131,6 +131,45 @@ def test_a_replaced_entry_returns_only_with_an_approval(app, annotations, edit, 
     assert (app.approve(run).code, app.admits(**old), app.admits(**new)) == (OK, True, False)
 
 
+@pytest.mark.parametrize(
+    ("old", "edit", "new", "visitor"),
+    [
+        (ROLE, ("roles", ("Devs",)), {"sso_roles": "Devs"}, {"roles": (DEVS,)}),
+        (
+            {"sso": "true", "rules": "allow ip 192.0.2.1"},
+            ("rules", ("allow ip 192.0.2.2",)),
+            {"sso": "true", "rules": "allow ip 192.0.2.2"},
+            {"ip": "192.0.2.2"},
+        ),
+    ],
+)
+def test_an_annotation_that_agrees_with_a_replacement_needs_no_approval(
+    app, old, edit, new, visitor
+):
+    start(app, **old)
+    app.edit(*edit)
+
+    app.write(**new)
+
+    assert (app.up().code, app.admits(**visitor), app.is_settled()) == (OK, True, True)
+
+
+@pytest.mark.parametrize(("kept", "code"), [("", OK), (", eve@example.org", HELD)])
+def test_a_new_address_ends_the_block_of_an_emptied_whitelist(app, kept, code):
+    app.settings["autoApprove"] = "explicit"
+    start(app, whitelist_emails="eve@example.org")
+    app.edit("whitelist", ("lee@example.org",))
+    app.up()
+
+    app.write(whitelist_emails=f"lee@example.org{kept}")
+
+    assert [app.up().code, app.up().code] == [code] * 2
+    assert app.admits(email="lee@example.org")
+    assert not any(
+        app.admits(**it) for it in ({"email": "eve@example.org"}, {"roles": (ADMIN,)}, {})
+    )
+
+
 def test_an_allow_that_the_dashboard_has_widened_is_repaired(app):
     start(app, rules=f"allow cidr 10.1.0.0/16, {SHUT}")
     app.edit("rules", ("allow cidr 10.0.0.0/8", *SHUT.split(", ")))
@@ -213,6 +252,14 @@ def test_a_path_to_a_missing_service_fails_only_while_the_old_one_answers(app, l
     assert [app.up().code, app.up().code] == [FAILED] * 2
     app.delete("Service", "admin")
     assert app.up().code == OK
+
+
+def test_a_denial_hides_a_path_whose_old_service_still_answers(app):
+    start(app, {"/": "web", "/admin": "admin"})
+
+    app.write({"/": "web", "/admin": "gone"}, rules="deny path /admin/*")
+
+    assert (app.up().code, app.answer("/admin"), app.answer()) == (OK, "", "web.red")
 
 
 def test_a_removal_is_held_for_a_backend_from_the_dashboard(app):

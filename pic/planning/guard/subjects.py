@@ -18,7 +18,7 @@ from collections.abc import Collection
 from dataclasses import dataclass, replace
 from operator import attrgetter
 
-from pic.model.access_control.access import Access
+from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import LISTS, LOGINS, OPEN, AccessPolicy, Part
 from pic.model.access_control.secrets import Stamp
 from pic.model.marks import FlagMark
@@ -122,7 +122,12 @@ class HostSubject:
         if self.live and self.live.is_observed:
             policy = effective_access.without_unnamed_members(policy, entry, self.planned)
         if self.live:
-            policy = cut_lists.with_live_lists(policy, entry, self.live, self.confirmed_lists)
+            planned = self.planned
+            is_asked = planned and not planned.kept and planned.key == self.live.key
+            asked = planned.spec.access if planned and is_asked else NO_ACCESS
+            policy = cut_lists.with_live_lists(
+                policy, entry, self.live, self.confirmed_lists, asked
+            )
         if self.live and self.planned:
             policy = effective_access.with_adopted_rules(policy, entry, self.live, self.planned)
         if serving and self.planned and not self.is_confirmed:

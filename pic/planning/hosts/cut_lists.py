@@ -30,13 +30,22 @@ class _LiveList(NamedTuple):
 
 
 def with_live_lists(
-    approved: AccessPolicy, entry: HostEntry, live: LiveResource, confirmed: Collection[Part]
+    approved: AccessPolicy,
+    entry: HostEntry,
+    live: LiveResource,
+    confirmed: Collection[Part],
+    asked: Access,
 ) -> AccessPolicy:
-    """Return the approved policy, with the `confirmed` lists as the dashboard has cut them."""
+    """Return the approved policy, with the `confirmed` lists as the dashboard has cut them.
+
+    If the annotations (`asked`) have got the dashboard's very list, both sides agree on it.
+    """
     for part, entries, _ in _find_live_lists(entry, live, confirmed):
         if part is Part.EMAILS and not live.policy.emails:
             # pic cannot write a whitelist that is on and empty, so it leaves this one alone.
             approved = approved.with_parts_from(replace(live.policy, managed=frozenset()), [part])
+        elif getattr(asked, part) == getattr(live.policy, part):
+            approved = approved.with_part(part, getattr(asked, part))
         else:
             approved = approved.with_part(part, entries)
     return approved

@@ -15,6 +15,7 @@ from pic.model.troubles import Cause
 from pic.planning.hosts.backends.cluster_addresses import parse_service_address
 from pic.planning.hosts.backends.routes import Routes
 from pic.planning.sources import paths
+lazy from pic.planning.sources import path_patterns
 
 
 def find_stale_paths(
@@ -41,5 +42,9 @@ def find_stale_paths(
             )
             source = written.claim.ingress.about
             yield SignedPath(
-                source, cause.with_source(source.title), key=written.key, concerns_everyone=True
+                source,
+                cause.with_source(source.title),
+                path_patterns.outline_requests(written.closed),
+                key=written.key,
+                concerns_everyone=True,
             )
