@@ -221,7 +221,7 @@ class Revocations:
         if old.has_spare and not case.asks:
             return True
         # Once the loss of the login is approved, the block stands in for what these ask for.
-        if any(ask.requires_login or ask.is_unclear or ask.has_foreign_key for ask in case.wishes):
+        if any(ask.requires_login or ask.is_unclear or ask.loses_filter for ask in case.wishes):
             return True
         if self._cannot_be_written(case, old.door, statements):
             return True

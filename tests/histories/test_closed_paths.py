@@ -347,3 +347,14 @@ def test_a_closed_path_makes_no_host_a_second_name_of_another(app):
     app.site.put("Ingress", "red", "b", body)
 
     assert (app.job().code, "b.example.com" in app.lab.ids) == (OK, True)
+
+
+def test_the_only_live_path_does_not_close_in_a_green_run_beside_a_new_one(app):
+    app.route(rule("/admin", "admin"))
+    app.deploy()
+    conditional = rule("/admin", "admin")
+    conditional["matches"][0]["method"] = "GET"
+
+    app.route(rule("/"), conditional)
+
+    assert (app.up().code, app.answer("/admin"), app.answer()) == (FAILED, "", "web.red")
