@@ -74,10 +74,15 @@ def test_a_run_sends_few_requests(public: PublicStage) -> None:
         *lists,
     ]
     stage.delete_ingress("shop")
-    assert requests(public) == [
+    readings = [
         *(*lists, "GET /org/home/roles", "GET /org/home/users", *first_host),
         # pic reads the whole resource, to see whether it could make it again.
         *("GET /resource/2", "GET /resource/2/targets", "GET /org/home/access-tokens"),
+    ]
+    removal = requests(public)
+    # pic reads the two hosts at the same time, so their requests come in any order.
+    assert sorted(removal[: len(readings)]) == sorted(readings)
+    assert removal[len(readings) :] == [
         *(OPENAPI, LIST),
         *("DELETE /resource/2", "GET /resource/2", LIST),
         *lists,
