@@ -144,8 +144,7 @@ class Children:
             warn=self.warn,
             info=self.info,
             findings=protection_findings.predict_findings(final.context),
-            # The program is its user's, so a finding does not fail it.
-            fails_for_findings=False,
+            owns_program=False,
             fail=self.errors.append,
         )
         stack_resources.bind_hook_context(engine_pass, hooks)

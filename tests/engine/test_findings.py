@@ -39,7 +39,7 @@ def find_policy(public, word):
     return public.pangolin.store.deciding(public.resources[public.stage.host(word)][0])
 
 
-def test_an_update_deploys_the_rest_and_fails_unless_it_deletes(public):
+def test_an_update_deploys_the_rest_and_fails_also_if_it_deletes(public):
     stage, policy = public.stage, find_policy(public, "wiki")
     public.pangolin.store.rule(policy, "ACCEPT", "PATH", "/*")
     policy.flags["applyRules"] = True
@@ -51,7 +51,9 @@ def test_an_update_deploys_the_rest_and_fails_unless_it_deletes(public):
     assert public.reach("shop") == "login"
 
     stage.delete_ingress("team")
-    assert (stage.up(**RUN_PROGRAM).code, stage.host("team") in public.resources) == (0, False)
+    code, printed = run_with_preview(public)
+    assert (code, FAILURE in printed, stage.host("team") in public.resources) == (1, True, False)
+    assert "1 deleted" in printed.partition("Updating (")[2], printed
     assert run_with_preview(public)[0] == 1
 
     policy.rules.clear()

@@ -121,7 +121,7 @@ def test_the_host_of_the_api_is_not_registered_and_that_of_the_pihole_waits(
 
 
 @pytest.mark.parametrize("is_removing", [False, True])
-def test_a_role_that_cannot_be_revoked_fails_a_run_unless_it_has_to_delete(tmp_path, is_removing):
+def test_a_role_that_cannot_be_revoked_fails_a_run_also_if_it_deletes(tmp_path, is_removing):
     with publishing(tmp_path) as publisher:
         server, old = publisher.server, ingress("old", "old.example.com")
         server.store.role("home", "Devs")
@@ -129,14 +129,12 @@ def test_a_role_that_cannot_be_revoked_fails_a_run_unless_it_has_to_delete(tmp_p
         publisher.deploy()
         publisher.ingresses(ingress("web", HOST, sso_roles="Member"), *[old] * (not is_removing))
         server.forbid("listRoles")
-        context, warnings = publisher.read_context(), []
-        checks = stack_resources.Checks(notes_failures=True, warn=warnings.append)
+        context = publisher.read_context()
+        checks = stack_resources.Checks(notes_failures=True, warn=lambda _: None)
 
         run = engine.run(
             lambda: stack_resources.declare(driving.whole_pass(context), Hooks(), checks)
         )
 
-    said = warnings[-1] if is_removing else str(run.error)
-    assert (run.error is None) is is_removing
-    assert says(said, HOST, "Devs")
+    assert says(str(run.error), HOST, "Devs")
     assert HOST in run.names

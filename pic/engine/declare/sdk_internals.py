@@ -1,4 +1,4 @@
-"""Checks that the installed SDK has the internals that `fast_registration.py` uses."""
+"""Checks that the installed SDK has the internals that this package uses."""
 
 import inspect
 from collections.abc import Sequence
@@ -11,8 +11,14 @@ FUNCTIONS = {
     "resource:_prepare_resource_hooks": ("hooks", "name_prefix"),
     "settings:get_monitor": (),
     "settings:handle_grpc_error": ("exn",),
+    "stack:Stack._finish": ("self",),
+    "stack:wait_for_rpcs": (),
 }
-_AWAITED = ("resource:_create_provider_ref", "resource:_prepare_resource_hooks")
+_AWAITED = (
+    "resource:_create_provider_ref",
+    "resource:_prepare_resource_hooks",
+    "stack:wait_for_rpcs",
+)
 # Each message of the engine's protocol with the fields that pic writes or reads.
 MESSAGES = {
     "proto.resource_pb2:RegisterResourceRequest": (

@@ -22,6 +22,7 @@ from pic.core.errors import (
 from pic.engine.declare import (
     engine_log,
     finalizers,
+    late_failure,
     registration,
     revocations,
     scope,
@@ -76,7 +77,8 @@ class Checks:
         place: Where in the stack the resources go.
         warn: Takes each warning, like `info` each other message.
         findings: What the check of protections finds once the plan is deployed.
-        fails_for_findings: Whether they fail an update. If not, it only warns of them.
+        owns_program: Whether the program is pic's own. In that of a user, findings are only
+            warnings, and pic cannot wait for the deletions.
         fail: Ends the program with an error, after all of its hosts are written.
     """
 
@@ -90,7 +92,7 @@ class Checks:
     warn: Callable[[str], None] = engine_log.warn
     info: Callable[[str], None] = engine_log.info
     findings: Sequence[Trouble] = ()
-    fails_for_findings: bool = True
+    owns_program: bool = True
     fail: Callable[[str], None] = field(default=_raise_run_error)
 
 
@@ -328,7 +330,7 @@ async def _finish_pass(engine_pass: EnginePass, failed: Collection[str], checks:
             f"The rename to {', '.join(unfinished)} is not finished, so this run deletes nothing."
             " Run again"
         )
-    _fail_if_incomplete(context, failed, checks)
+    await _fail_if_incomplete(context, failed, checks)
 
 
 def _find_unfinished_renames(context: RunContext) -> list[str]:
@@ -363,7 +365,7 @@ def _find_write_backs(
     )
 
 
-def _fail_if_incomplete(context: RunContext, failed: Collection[str], checks: Checks) -> None:
+async def _fail_if_incomplete(context: RunContext, failed: Collection[str], checks: Checks) -> None:
     """Fail a run that has findings, has not read a target, or lacks a list to close a host."""
     errors = [f"{read_failure}." for read_failure in context.plan.unread if not read_failure.partly]
     errors += filter(None, [revocations.describe_hosts_left_open(context)])
@@ -373,16 +375,20 @@ def _fail_if_incomplete(context: RunContext, failed: Collection[str], checks: Ch
         findings = [finding for finding in findings if finding.host not in failed]
         findings += (it for it in protection_findings.list_findings(context) if it.host in failed)
     if section := words.format_failure(findings):
-        if checks.fails_for_findings:
+        if checks.owns_program:
             errors.append(section)
         else:
             checks.warn(section)
     error = "\n".join(errors)
-    if error and _has_deletions(context):
+    if not error:
+        return
+    if _has_deletions(context):
         # The engine deletes nothing after a program has failed, so these would stay for as long.
-        checks.warn(f"{error}\nThis run goes on to delete hosts, and the next one fails.")
-    elif error:
-        checks.fail(error)
+        if not checks.owns_program:
+            checks.warn(f"{error}\nThis run goes on to delete hosts, and the next one fails.")
+            return
+        await late_failure.wait_for_deletions()
+    checks.fail(error)
 
 
 def _has_deletions(context: RunContext) -> bool:
