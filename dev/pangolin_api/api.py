@@ -185,7 +185,7 @@ def _table(installation: Installation) -> list[tuple[str, str, str, Handler]]:
         ("PUT", "org/{}/site", "createSite", Sites(installation).create),
         ("GET", "org/{}/roles", "listRoles", listing.roles),
         ("GET", "org/{}/users", "listUsers", listing.users),
-        ("GET", "org/{}/user/{}", "getOrgUser", listing.get_user),
+        ("GET", "org/{}/user-by-username", "getOrgUser", listing.get_user),
         ("GET", "role/{}", "getRole", listing.get_role),
         ("GET", "org/{}/resources", "listResources", listing.resources),
         ("PUT", "org/{}/resource", "createResource", resources.create),

@@ -53,13 +53,13 @@ class Listing:
         return success(self._store.roles[int(number)], "Role retrieved successfully")
 
     def get_user(self, org: str, request: Request) -> Answer:
-        """Show one user of the organisation."""
-        user = request.path.rpartition("/")[2]
+        """Show the local account of the organisation that has a username."""
+        name = request.query.get("username")
         for row in _of(org, self._store.users.values()):
-            if row["id"] == user:
-                shown = rows.only(row, "orgId", "email", "username") | {"userId": user}
+            if row["username"] == name and row["type"] == "internal":
+                shown = rows.only(row, "orgId", "email", "username") | {"userId": row["id"]}
                 return success(shown, "User retrieved successfully")
-        raise Refusal(404, f"User with ID {user} not found in org")
+        raise Refusal(404, f"User with username '{name}' not found in organization")
 
     def sites(self, org: str, request: Request) -> Answer:
         """List sites."""

@@ -18,6 +18,7 @@ class Policy:
     Attributes:
         flags: `FLAGS` and `LOCKS`; those of an inline policy are in the row of its resource.
         number: Its id; 0 for a resource's own columns and rows.
+        named_after: The niceId that its resource had when the inline policy was made.
         secrets: What opens each of `LOCKS`, while it has an id.
         challenges: Whether the basic login asks a browser for its credentials.
         has_authority: Whether it has an authority of client certificates; from 1.27.
@@ -34,6 +35,7 @@ class Policy:
     challenges: bool = False
     has_authority: bool = False
     needs_certificate: bool = False
+    named_after: str = ""
 
 
 def in_force(policy: Policy, own: Policy, inline: Policy | None = None) -> Policy:

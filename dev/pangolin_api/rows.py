@@ -108,7 +108,9 @@ def policy(installation: Installation, it: Policy) -> Row:
         **only(it.flags, "sso", "applyRules", "emailWhitelistEnabled", "passwordId", "pincodeId"),
         "resourcePolicyId": it.number,
         "niceId": f"policy-{it.number}",
-        "name": f"Policy {it.number}" if it.number in store.shared else "default policy for it",
+        "name": f"Policy {it.number}"
+        if it.number in store.shared
+        else f"default policy for {it.named_after}",
         "idpId": it.flags["skipToIdpId"],
         "headerAuth": lock and {"id": lock, "extendedCompability": it.challenges},
         "roles": [only(row, "roleId", "name") for row in roles if not row["isAdmin"]],

@@ -194,6 +194,7 @@ class Store:
         """Make a resource one from before 1.19: its present members are also in its own rows."""
         inline, own = self.inline[resource], self.own[resource]
         own.roles, own.users = list(inline.roles), list(inline.users)
+        inline.named_after = self.resources[resource]["niceId"]
 
     def next_id(self, table: str) -> int:
         """Return the next id of a table, which is never used again."""
@@ -289,11 +290,12 @@ class Store:
     def resource(self, org: str, **columns: object) -> Row:
         """Insert a resource with the defaults of its columns."""
         number = self.next_id("resource")
+        nice_id = self._nice_id(number)
         row: Row = {
             "resourceId": number,
             "resourceGuid": str(UUID(int=number)),
             "orgId": org,
-            "niceId": self._nice_id(number),
+            "niceId": nice_id,
             "name": "",
             "domainId": None,
             "subdomain": None,
@@ -322,6 +324,7 @@ class Store:
         }
         self.resources[number] = row
         self.inline[number], self.own[number] = Policy(row, self.next_id("policy")), Policy()
+        self.inline[number].named_after = nice_id
         return row
 
     def delete_resource(self, resource: int) -> None:

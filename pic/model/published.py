@@ -15,6 +15,7 @@ from functools import cached_property
 from pic.model.access_control.access import NO_ACCESS, NO_HEADERS, Access, AccessRule, HeaderNames
 from pic.model.access_control.policy import AccessPolicy, Part
 from pic.model.backends import Backend
+from pic.model.old_members import SeenMembers
 from pic.model.ports import HostOrPort
 from pic.model.resource_id import ResourceId
 
@@ -258,6 +259,8 @@ class Detail:
         headers: The headers that the resource sets, whoever has added them.
         vital_checks: The parts of health checks that no annotation can say, and without which they
             may fail, by the address, port and path of their backend.
+        members_if_old: Its members, if they are to change or others made it, and it may be older
+            than Pangolin 1.19.
     """
 
     enabled: bool
@@ -273,6 +276,7 @@ class Detail:
     disabled_rules: tuple[AccessRule, ...] = ()
     headers: HeaderNames = NO_HEADERS
     vital_checks: Mapping[tuple[str, int, str | None], Sequence[str]] = frozendict()
+    members_if_old: SeenMembers | None = None
 
 
 class DetailLevel(IntEnum):

@@ -22,6 +22,7 @@ from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part, m
 from pic.model.marks import EntryMark, FlagMark
 from pic.model.names import GATEWAY
 from pic.model.notices import Ref, make_digest
+from pic.model.old_members import OldMembers
 from pic.model.ports import HostOrPort
 from pic.model.published import Known
 
@@ -236,6 +237,7 @@ class HostEntry(HostOrPort):
             limit on such losses (`guard.explicit_edits`); empty once it has a login again.
         excused_signs: Hashes of its sources with `sso: "false"`, and of the protections of other
             controllers that this value excuses (`hosts.signs.excuses`).
+        old_members: The members that its resource may have kept from before Pangolin 1.19.
 
     pic writes the register before it writes the host to Pangolin. That write is unconfirmed until a
     run has seen it complete. If it fails, the next fields tell pic's leftovers from edits by
@@ -308,6 +310,7 @@ class HostEntry(HostOrPort):
     dropped_login: bool = False
     opened_at: str = ""
     excused_signs: tuple[str, ...] = ()
+    old_members: OldMembers | None = None
 
     def index_member_ids(self, part: Part) -> dict[str, str]:
         """Return the id of each role or of each user by its name; an unknown id is empty."""
@@ -369,6 +372,11 @@ class HostEntry(HostOrPort):
         # Only a host of the Integration API has a `spec_hash`. Kubernetes cannot delete such a
         # host, so `KUBERNETES` means that its resource has disappeared in another way.
         return self.gone_by is GoneBy.KUBERNETES and bool(self.spec_hash)
+
+    @property
+    def has_old_leavers(self) -> bool:
+        """Whether pic has taken a member off whom Pangolin may be unable to revoke."""
+        return bool(self.old_members and self.old_members.leavers)
 
     @property
     def is_blocked_by_guard(self) -> bool:

@@ -24,7 +24,9 @@ from pic.model.ingress import Deletion, Key, Owner
 from pic.model.knowledge import Knowledge
 from pic.model.marks import FlagMark
 from pic.model.notices import Ref
+from pic.model.old_members import SeenMembers
 from pic.model.ports import HostOrPort
+from pic.model.published import Members
 from pic.model.register import ProxyEntry
 from pic.model.resource_id import NO_ID, ResourceId
 from pic.model.resource_types import (
@@ -126,6 +128,16 @@ class LiveResource(HostOrPort):
     def drop_departed_users(self, names: tuple[str, ...]) -> tuple[str, ...]:
         """Return a list without the users who are known to have left the host's organisation."""
         return names
+
+    @property
+    def known_members(self) -> Members | None:
+        """The roles and users of its organisation; None if pic has not asked for them."""
+        return None
+
+    @property
+    def members_if_old(self) -> SeenMembers | None:
+        """As in `Detail`; None if pic has not read that."""
+        return None
 
     @property
     def kept_spec(self) -> Spec:

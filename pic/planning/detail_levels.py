@@ -170,6 +170,9 @@ class _PlannedHosts:
         # A private resource has no policy, and only WHOLE shows its machine clients.
         if policy.private:
             return DetailLevel.WHOLE if is_checked or level >= DetailLevel.SETTINGS else level
+        entry = self._memory.register.hosts.get(live.host)
+        if is_checked and entry and entry.has_old_leavers:
+            return DetailLevel.WHOLE  # the finding names what a new resource would lose
         if not is_checked or level >= DetailLevel.SETTINGS:
             return level
         if self._hides_paths(live):

@@ -47,10 +47,12 @@ def fail_writes(app):
     return run_with(app, lambda method, url: method != "GET" and "-resource" in url and ERROR)
 
 
-def empty_list(app, name, route):
+def empty_list(app, name, route, unless="never"):
     page = {name: [], "pagination": {"total": 0, "page": 1, "pageSize": 1000}}
     answer = 200, {}, {"data": page, "success": True, "error": False}
-    return run_with(app, lambda _, url: f"/org/home/{route}?" in url and answer)
+    return run_with(
+        app, lambda _, url: f"/org/home/{route}?" in url and unless not in url and answer
+    )
 
 
 @pytest.mark.parametrize("edit", [{}, STICKY], ids=["idle", "beside an edit"])
@@ -122,6 +124,15 @@ def test_one_empty_list_of_members_locks_nobody_out(app, name, annotations, visi
     assert empty_list(app, name, name).code != OK
 
     assert (app.admits(**visitor), app.up().code, app.admits(**visitor)) == (True, OK, True)
+
+
+def test_a_search_confirms_the_list_of_users_for_a_key_without_the_optional_permission(app):
+    start(app, sso_users="ann@example.com")
+    app.server.forbid("getOrgUser")
+
+    assert empty_list(app, "users", "users", unless="query=").code != OK
+
+    assert (app.admits(user=ANN), app.up().code, app.admits(user=ANN)) == (True, OK, True)
 
 
 @pytest.mark.parametrize("forbidden", [(), ("getOrgUser",)])

@@ -178,6 +178,10 @@ class Inventory:
         """Return our live objects for a host."""
         return self._ours.get(host, [])
 
+    def get_earlier_objects(self, host: str) -> list[LiveResource]:
+        """Return a host's live objects of the stack in `pic:adoptFrom`, or from `pic:takeOver`."""
+        return self._earlier.get(host, [])
+
     def get_source_objects(self, ingress: Key) -> list[LiveResource]:
         """Return the live objects that a source owns, in this stack or that of `pic:adoptFrom`.
 

@@ -24,8 +24,8 @@ from pic.model.decisions import (
     get_declared_resource,
 )
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register, RegisterStatus
-from pic.model.resources import Record
-from pic.planning.ownership import write_notes
+from pic.model.resources import Record, Resource
+from pic.planning.ownership import old_members, write_notes
 from pic.planning.ownership.buckets import Buckets
 from pic.planning.ownership.entry_versions import with_version
 from pic.planning.ownership.host_entries import HostEntries
@@ -118,9 +118,9 @@ class RegisterBuilder:
         """Return the entry that follows from the fate of a host; None if it needs none."""
         match fate := decision.fate:
             case Exposed() | Waiting():
-                new = self._with_member_ids(maker.make_entry(fate.resource, decision))
+                new = self._with_members(maker.make_entry(fate.resource, decision), fate.resource)
             case Blocked() | Unpublished():
-                new = self._with_member_ids(maker.make_withheld_entry(fate, decision))
+                new = self._with_members(maker.make_withheld_entry(fate, decision), fate.resource)
             case Closed():
                 new = fate.entry
             case Absent():
@@ -152,8 +152,14 @@ class RegisterBuilder:
             return with_protection_by_others(old, decision.removed_access)
         return old
 
-    def _with_member_ids(self, entry: HostEntry) -> HostEntry:
-        return self.members.with_ids(entry, self.memory.register.hosts.get(entry.host))
+    def _with_members(self, entry: HostEntry, resource: Resource) -> HostEntry:
+        """Return an entry with the ids of its members, and with the note on its old members."""
+        old = self.memory.register.hosts.get(entry.host)
+        entry = self.members.with_ids(entry, old)
+        inventory = self.inventory
+        lives = inventory.get_own_objects(entry.host) or inventory.get_earlier_objects(entry.host)
+        note = old_members.update_note(entry, old, lives, resource.spec.access)
+        return replace(entry, old_members=note) if note else entry
 
     def _without_needless_change(self, new: HostEntry, old: HostEntry | None) -> HostEntry:
         """Return the new entry, or the old one if the new only clears the notes on the last write.

@@ -13,6 +13,7 @@ from pic.model.notices import NO_STOP, Notice, Reason, Stop
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource, Resource
 from pic.model.troubles import Effect, Trouble
+from pic.planning.ownership import hand_made
 from pic.run.context import RunContext
 from pic.run.status_checks.in_force import ExpectedAccess
 from pic.run.status_checks.written import WrittenAccessReader, read_deployed_access
@@ -37,6 +38,7 @@ class HostUnderCheck:
         is_closing: Whether the plan is the first to block the host in place of deleting it.
         is_unwanted_port: Whether it is a port that the plan lacks, because its Service asks for
             protection or is switched off.
+        hand_made_settings: What its deletion would lose, if a finding may advise that.
     """
 
     live: LiveResource
@@ -51,6 +53,7 @@ class HostUnderCheck:
     is_abandoned: bool = False
     is_closing: bool = False
     is_unwanted_port: bool = False
+    hand_made_settings: Sequence[str] = ()
 
     @property
     def requested(self) -> ExpectedAccess:
@@ -114,6 +117,9 @@ def list_hosts_to_check(
         # `tenants` are the namespaces that own a host behind a Gateway.
         planned_owners = planned.tenants if planned else ()
         owners = entry.tenants or planned_owners or (live.namespace,)
+        hand_made_settings = (
+            hand_made.describe_settings(live, memory) if entry.has_old_leavers else ()
+        )
         if not by_plan:
             deployed = read_deployed_access(live, entry, memory)
             yield HostUnderCheck(
@@ -124,6 +130,7 @@ def list_hosts_to_check(
                 owners=owners,
                 notices=(),
                 differing=(),
+                hand_made_settings=hand_made_settings,
             )
             continue
         # Another namespace must not be able to put a host in error by asking for it.
@@ -152,6 +159,7 @@ def list_hosts_to_check(
             is_abandoned=live.host not in asked_for and not memory.is_awaited(live.host),
             is_closing=live.host in closed and not entry.closed,
             is_unwanted_port=live.is_observed and is_closed_by_service and planned is None,
+            hand_made_settings=hand_made_settings,
         )
 
 

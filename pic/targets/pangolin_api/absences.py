@@ -4,7 +4,7 @@ One list without a row would otherwise cost a member the access to every host, o
 resource with all that the dashboard has set on it.
 """
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 
@@ -22,15 +22,17 @@ type Absence = tuple[str, str]
 
 def find_unconfirmed(
     published: Published, stored: Register, deployed: Mapping[ResourceId, str]
-) -> set[Absence]:
-    """Return the deployed members and resources that no list has, and pic has not asked for."""
+) -> dict[Absence, str]:
+    """Return the name of each deployed member and resource that no list has, unless confirmed."""
     listed = {row.id for row in published.resources}
-    absent = {(host, str(number)) for number, host in deployed.items() if number not in listed}
+    absent = {
+        (host, str(number)): host for number, host in deployed.items() if number not in listed
+    }
     absent.update(_find_absent_members(published, stored))
-    return absent - published.absences
+    return {it: name for it, name in absent.items() if it not in published.absences}
 
 
-def _find_absent_members(published: Published, stored: Register) -> Iterator[Absence]:
+def _find_absent_members(published: Published, stored: Register) -> Iterator[tuple[Absence, str]]:
     if (members := published.members) is None:
         return
     listed = {
@@ -40,12 +42,12 @@ def _find_absent_members(published: Published, stored: Register) -> Iterator[Abs
     for part in (part for part in MEMBERS if part not in members.unread):
         for entry in stored.hosts.values():
             if getattr(entry.access, part) and not entry.gone:
-                ids = entry.index_member_ids(part).values()
-                yield from ((part, it) for it in ids if it and it not in listed[part])
+                ids = entry.index_member_ids(part).items()
+                yield from (((part, it), name) for name, it in ids if it and it not in listed[part])
 
 
 def confirm_absences(
-    reader: Reader, published: Published, absent: Collection[Absence]
+    reader: Reader, published: Published, absent: Mapping[Absence, str]
 ) -> Published:
     """Return `published`, in which a list of members is unread if Pangolin has one that it lacks.
 
@@ -53,10 +55,10 @@ def confirm_absences(
         PangolinError: Pangolin has a resource that its list lacks, or does not answer.
     """
     unread = {}
-    for kind, identifier in sorted(absent):
+    for (kind, identifier), name in sorted(absent.items()):
         if kind not in MEMBERS:
             _refuse_unlisted_resource(reader, kind, ResourceId(identifier))
-        elif kind not in unread and (why := _find_unlisted_member(reader, kind, identifier)):
+        elif kind not in unread and (why := _find_unlisted_member(reader, kind, identifier, name)):
             unread[str(kind)] = why
     members = published.members
     if members and unread:
@@ -64,10 +66,12 @@ def confirm_absences(
     return replace(published, members=members, absences=published.absences.union(absent))
 
 
-def _find_unlisted_member(reader: Reader, part: str, identifier: str) -> str:
+def _find_unlisted_member(reader: Reader, part: str, identifier: str, name: str) -> str:
     """Return why a list of members cannot be trusted; empty if the member is really gone."""
     try:
-        exists = reader.has_role(identifier) if part == Part.ROLES else reader.has_user(identifier)
+        exists = (
+            reader.has_role(identifier) if part == Part.ROLES else reader.has_user(identifier, name)
+        )
     except RejectedError as error:
         return str(error)
     return f"Pangolin's list of {part} lacks one that it has. Run pic again" if exists else ""

@@ -10,6 +10,7 @@ from pic.model.backends import CHECK_UNKNOWN
 from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Ref
+from pic.model.old_members import SeenMembers
 from pic.model.published import Detail, Members
 from pic.model.resource_types import KIND
 from pic.model.resources import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
@@ -81,6 +82,16 @@ class PangolinHost(LiveResource):
     def drop_departed_users(self, names: tuple[str, ...]) -> tuple[str, ...]:
         """Return a list without the users who are known to have left the organisation."""
         return self.members.drop_departed_users(names) if self.members else names
+
+    @property
+    def known_members(self) -> Members | None:
+        """The roles and users of the organisation; None if pic has not asked for them."""
+        return self.members
+
+    @property
+    def members_if_old(self) -> SeenMembers | None:
+        """As in `Detail`; None if pic has not read that."""
+        return self.detail.members_if_old if self.detail else None
 
     @property
     def kept_spec(self) -> Spec:

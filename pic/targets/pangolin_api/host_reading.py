@@ -22,7 +22,7 @@ from pic.model.published import (
 from pic.model.resource_id import ResourceId
 from pic.targets.base.interface import HostReader
 from pic.targets.pangolin_api import access, forwarding, reading
-from pic.targets.pangolin_api.client import model, policies, readback, targets
+from pic.targets.pangolin_api.client import model, naming, old_members, policies, readback, targets
 from pic.targets.pangolin_api.client.connection import IN_FLIGHT
 from pic.targets.pangolin_api.client.errors import GoneError, RejectedError, is_not_allowed
 from pic.targets.pangolin_api.client.reading import Reader, ResourceReader, contradicts_row
@@ -77,6 +77,9 @@ class ApiHostReader:
             reader = self._reader.make_resource_reader(question.row)
             question = replace(question, row=self._fetch_current_row(reader))
             live, policy = self._fetch_settings_and_policy(reader, question)
+            members_if_old = None
+            if isinstance(live, model.Live) and _may_lose_members(question, policy):
+                members_if_old = old_members.fetch_members(reader, live, question.row)
         except GoneError:
             return None
         except RejectedError as error:
@@ -98,6 +101,7 @@ class ApiHostReader:
             detail,
             access=self._intern_value(detail.access, detail.access.rules or ()),
             role_ids=self._intern_value(detail.role_ids),
+            members_if_old=members_if_old,
         )
         return HostReading(
             question=question,
@@ -159,6 +163,18 @@ class ApiHostReader:
         reader = reader.make_resource_reader(row)
         live = policies.fetch_existing_resource(reader, row, managed)
         return live, policies.fetch_rest_of_policy(reader, live, row, self._members, managed)
+
+
+def _may_lose_members(question: Question, policy: AccessPolicy) -> bool:
+    """Say whether the members of a public host are to change, or pic has yet to take it over."""
+    row = question.row
+    if row.port or row.private:
+        return False
+    return not (row.is_of_pic or naming.is_unfinished(row)) or any(
+        (wanted := getattr(question.managed, part)) is not None
+        and set(wanted) != set(getattr(policy, part))
+        for part in MEMBERS
+    )
 
 
 def _describe_failure(error: RejectedError) -> str:

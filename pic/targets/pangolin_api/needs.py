@@ -197,7 +197,10 @@ def find_unmet_needs(snapshot: Snapshot, published: Published, plan: Plan, memor
     headers = published.response_headers is None and any(
         access.response_headers for access in remembered
     )
-    members = published.members is None and (private or _names_members(snapshot, plan))
+    has_leavers = any(entry.has_old_leavers for entry in memory.register.hosts.values())
+    members = published.members is None and (
+        private or has_leavers or _names_members(snapshot, plan)
+    )
     private_names = False
     if not published.private_asked and not published.private_refused:
         private_names = _may_meet_private_resource(snapshot, plan, memory)

@@ -18,7 +18,7 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map
 from pic.model.access_control.access import Asked
 from pic.model.ports import Port
-from pic.model.published import BaseDomain, PublicResource, Role, Site, User
+from pic.model.published import BY_ID, BaseDomain, PublicResource, Role, Site, User
 from pic.targets.pangolin_api.client import openapi, parse, responses
 from pic.targets.pangolin_api.client.connection import ApiResponse, Connection
 from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
@@ -277,13 +277,21 @@ class Reader:
             return responses.lacks_action(response)
         return responses.require_data(response, f"GET {path}", "getRole").get("orgId") == self.org
 
-    def has_user(self, user: str) -> bool:
-        """Say whether the organisation has the user with an id; False if the key may not ask."""
-        path = f"{self.org_path}/user/{quote(user, safe='')}"
-        response = self._send_get(path)
-        if response.status in (403, 404):
-            return False
-        return responses.require_data(response, f"GET {path}", "getOrgUser").get("userId") == user
+    def has_user(self, user: str, name: str) -> bool:
+        """Say whether the organisation has a user, who is known by an id and a name.
+
+        Pangolin refuses API keys the route for a user's id. That for a username finds only local
+        accounts and needs a further permission, so a search answers for all others.
+        """
+        path = f"{self.org_path}/user-by-username"
+        response = self._send_get(path, {"username": name})
+        if response.status not in (403, 404):
+            found = responses.require_data(response, f"GET {path}", "getOrgUser")
+            if found.get("userId") == user:
+                return True
+        search = "" if name.startswith(BY_ID) else name
+        rows = self._fetch_members("users", "listUsers", parse.parse_user, search)
+        return any(row.id == user for row in rows)
 
     @property
     def org_path(self) -> str:
@@ -362,7 +370,7 @@ class Reader:
         hidden = None
         if live.has_inline_policy:
             try:
-                users += self._fetch_inline_policy_list(live, "users", parse.parse_user)
+                users += self.fetch_policy_list(live, "users", parse.parse_user)
             except (RejectedError, NoRouteError) as error:
                 # A key that was made for pic 0.1.0, which did not use the action, may lack it.
                 hidden = error
@@ -393,10 +401,10 @@ class Reader:
         except RejectedError as error:
             if error.kind is FailureClass.AUTH and live.has_inline_policy:
                 with suppress(RejectedError, NoRouteError):
-                    return self._fetch_inline_policy_list(live, name, parse_row)
+                    return self.fetch_policy_list(live, name, parse_row)
             raise
 
-    def _fetch_inline_policy_list[Row](
+    def fetch_policy_list[Row](
         self, live: Live, name: str, parse_row: Callable[[Raw], Row]
     ) -> list[Row]:
         """Read one list, such as `users`, from the inline policy of a resource."""
@@ -407,7 +415,7 @@ class Reader:
         ]
 
     def _fetch_members[Row](
-        self, name: str, action: str, parse_row: Callable[[Raw], Row]
+        self, name: str, action: str, parse_row: Callable[[Raw], Row], search: str = ""
     ) -> tuple[Row, ...]:
         """List roles or users. Before 1.18 they page by offset, and refuse the other form.
 
@@ -415,7 +423,8 @@ class Reader:
         """
         path = f"{self.org_path}/{name}"
         try:
-            return self.fetch_paged_list(path, name, action, parse_row)
+            paging = partial(_build_page_query, search=search)
+            return self.fetch_paged_list(path, name, action, parse_row, paging)
         except RejectedError as error:
             if error.kind is not FailureClass.INVALID or "pageSize" not in error.quote:
                 raise
@@ -513,7 +522,7 @@ class CachingReader(Reader):
         """Read a list from the inline policy, which has all lists, or else by its own route."""
         if live.has_inline_policy:
             with suppress(RejectedError, NoRouteError):
-                return self._fetch_inline_policy_list(live, name, parse_row)
+                return self.fetch_policy_list(live, name, parse_row)
         return read_own_route()
 
     def _read_through_cache[Row](self, path: str, read: Callable[[], Row], /) -> Row:
