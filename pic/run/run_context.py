@@ -161,11 +161,12 @@ def confirm_missing_resources(context: RunContext, state: StackState) -> RunCont
     """Ask for each resource that the state has and Pangolin's list lacks, and plan again."""
     published = context.snapshot.published
     listed = {row.id for row in published.resources} if published else set()
+    has_private = published and published.private_asked and not published.private_unread
     missing = {
         stored.pangolin_id: name.partition("/")[0]
         for name, stored in state.resources.items()
-        # Only their list shows private resources.
-        if stored.pangolin_id.public and stored.pangolin_id not in listed
+        if stored.pangolin_id not in listed
+        and (stored.pangolin_id.public or (stored.pangolin_id.private and has_private))
     }
     if not (published and missing):
         return context

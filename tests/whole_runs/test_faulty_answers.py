@@ -7,7 +7,7 @@ import pytest
 
 from tests.histories import dashboard
 from tests.histories.pangolin import ANN, BOB, DEVS, OPS
-from tests.support.visits import FAILED, HELD, OK, visited_host
+from tests.support.visits import FAILED, HELD, HOST, OK, visited_host
 
 pytestmark = pytest.mark.slow
 
@@ -155,6 +155,26 @@ def test_one_empty_list_of_resources_deletes_nothing(app):
     run = empty_list(app, "resources", "public-resources")
 
     assert (run.code, app.id, app.up().code, app.admits()) == (5, number, OK, False)
+
+
+@pytest.mark.parametrize("forbidden", [(), ("getSiteResource",)])
+def test_one_empty_list_of_private_resources_changes_nothing(app, forbidden):
+    start(app, sso_roles="Ops", visibility="private")
+    app.server.forbid(*forbidden)
+    writes = len(app.server.writes)
+
+    run = empty_list(app, "siteResources", "site-resources")
+
+    assert (run.code, app.up().code, len(app.server.writes)) == (5, OK, writes)
+
+
+@pytest.mark.parametrize("forbidden", [(), ("getSiteResource",)])
+def test_a_private_resource_that_is_really_gone_returns(app, forbidden):
+    start(app, sso_roles="Ops", visibility="private")
+    app.server.forbid(*forbidden)
+    dashboard.remove(app.server, HOST)
+
+    assert (app.up().code, len(dashboard.lives(app.server.store, HOST))) == (OK, 1)
 
 
 def test_a_user_who_leaves_between_two_pages_locks_nobody_else_out(app):

@@ -5,14 +5,15 @@ resource with all that the dashboard has set on it.
 """
 
 from collections.abc import Iterator, Mapping
-from contextlib import suppress
 from dataclasses import replace
+from urllib.parse import quote
 
 from pic.core.errors import PangolinError
 from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.published import Published
 from pic.model.register import Register
 from pic.model.resource_id import ResourceId
+from pic.targets.pangolin_api.client import private
 from pic.targets.pangolin_api.client.errors import GoneError, RejectedError, is_not_allowed
 from pic.targets.pangolin_api.client.reading import Reader
 
@@ -69,9 +70,10 @@ def confirm_absences(
 def _find_unlisted_member(reader: Reader, part: str, identifier: str, name: str) -> str:
     """Return why a list of members cannot be trusted; empty if the member is really gone."""
     try:
-        exists = (
-            reader.has_role(identifier) if part == Part.ROLES else reader.has_user(identifier, name)
-        )
+        if part == Part.ROLES:
+            exists = reader.has_object(f"/role/{quote(identifier, safe='')}", "getRole")
+        else:
+            exists = reader.has_user(identifier, name)
     except RejectedError as error:
         return str(error)
     return f"Pangolin's list of {part} lacks one that it has. Run pic again" if exists else ""
@@ -79,12 +81,18 @@ def _find_unlisted_member(reader: Reader, part: str, identifier: str, name: str)
 
 def _refuse_unlisted_resource(reader: Reader, host: str, number: ResourceId) -> None:
     try:
-        with suppress(GoneError):
+        if number.private:
+            exists = reader.has_object(private.format_path(number), "getSiteResource")
+        else:
             # After a restore of Pangolin, the id may be that of another resource.
-            if reader.fetch_bare_resource(number).host == host:
-                raise PangolinError(
-                    f"Pangolin's list of resources lacks {host}, which it has. Run pic again"
-                )
+            exists = reader.fetch_bare_resource(number).host == host
+    except GoneError:
+        return
     except RejectedError as error:
-        if not is_not_allowed(error):
-            raise
+        if is_not_allowed(error):
+            return
+        raise
+    if exists:
+        raise PangolinError(
+            f"Pangolin's list of resources lacks {host}, which it has. Run pic again"
+        )

@@ -268,14 +268,13 @@ class Reader:
             return False
         return True
 
-    def has_role(self, role: str) -> bool:
-        """Say whether the organisation has the role with an id, by one request."""
-        path = f"/role/{quote(role, safe='')}"
+    def has_object(self, path: str, action: str) -> bool:
+        """Say whether the organisation has the role or the private resource at a path."""
         response = self._send_get(path)
-        # Pangolin looks the role and its organisation up before it checks the key's permission.
+        # Pangolin looks it and its organisation up before it checks the key's permission.
         if response.status in (403, 404):
             return responses.lacks_action(response)
-        return responses.require_data(response, f"GET {path}", "getRole").get("orgId") == self.org
+        return responses.require_data(response, f"GET {path}", action).get("orgId") == self.org
 
     def has_user(self, user: str, name: str) -> bool:
         """Say whether the organisation has a user, who is known by an id and a name.
