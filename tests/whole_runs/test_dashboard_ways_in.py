@@ -284,3 +284,19 @@ def test_a_check_from_the_dashboard_follows_its_service_to_a_new_site(app):
     app.deploy()
 
     assert [(it["siteId"] != old_site, it["hcPath"]) for it in app.targets] == [(True, "/up")]
+
+
+def test_a_held_move_says_that_it_loses_a_check_from_the_dashboard(app):
+    start(app)
+    (target,) = app.server.store.targets_of(app.id)
+    target.update(CHECK)
+    app.delete("Ingress", "a")
+    app.write(namespace="blue")
+
+    run = app.up("--full")
+    app.up(
+        "--acknowledge", next(it["digest"] for it in run.report["held"] if "move" in it["verdict"])
+    )
+
+    assert "The resource loses the health check of" in " ".join(run.out.split())
+    assert [it["hcEnabled"] for it in app.targets] == [False]

@@ -47,7 +47,7 @@ def describe_settings(live: LiveResource, memory: Memory) -> list[str]:
 def _describe_backends(live: LiveResource, entry: HostEntry) -> list[str]:
     """Return a phrase for each backend outside the cluster, if the backends are not pic's own."""
     outside = [
-        f"the target {backend.address}"
+        formats.LOST_BACKEND + backend.address
         for backend in live.spec.targets
         if not (backend.is_closed or any(parse_service_addresses([backend.ip])))
     ]

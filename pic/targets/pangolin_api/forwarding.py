@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.core.json_values import Raw, as_int, as_str
+from pic.model import formats
 from pic.model.access_control.access import (
     NO_HEADERS,
     Access,
@@ -124,11 +125,11 @@ def list_additions(detail: Detail, own: Access) -> list[str]:
 
 
 def _name_check(backend: Backend) -> str:
-    return f"the health check of {backend.address}"
+    return formats.LOST_CHECK + backend.address
 
 
 def _name_disabled(backend: Backend) -> str:
-    return f"the disabled target {backend.address}"
+    return formats.LOST_DISABLED_BACKEND + backend.address
 
 
 def _name_disabled_rules(detail: Detail, own: Sequence[AccessRule]) -> list[str]:

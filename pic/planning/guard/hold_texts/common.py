@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from pic.core import wording
 from pic.core.text import join_with_and
+from pic.model import formats
 from pic.planning.guard import kinds
 
 BLOCKED = "blocked"
@@ -64,7 +65,12 @@ def describe_cost_of_approval(loss: kinds.HandMadeLoss) -> str:
     """
     if not loss.is_inherited:
         return f"Approving deletes its resource, and {describe_loss(loss)}"
-    settings = list(loss.settings)
+    # The new owner's backends replace the old ones.
+    lost = [it for it in loss.settings if it.startswith((formats.LOST_BACKEND, formats.LOST_CHECK))]
+    settings = [it for it in loss.settings if it not in lost]
     if loss.read_failure:
         settings.append("whatever pic failed to read")
-    return f"If you approve, that namespace gets the host's resource with {join_with_and(settings)}"
+    text = "If you approve, that namespace gets the host's resource"
+    if settings:
+        text += f" with {join_with_and(settings)}"
+    return f"{text}. The resource loses {join_with_and(lost)}" if lost else text
