@@ -12,7 +12,7 @@ The other judges get each result as it would be without the acceptances.
 from typing import NamedTuple
 
 from tests.histories.asks import list_member_names
-from tests.histories.doors import NOBODY, in_words
+from tests.histories.doors import HAND, NOBODY, in_words
 from tests.histories.steps import HOSTS, STACKS, short_name
 
 INVARIANT = 15
@@ -86,7 +86,10 @@ class Acceptances:
                 self._check_facts(host, now, known, intruders.get(host, NOBODY))
 
     def _check_facts(self, host, now, known, intruders):
-        if now.owner and all(facts.owner not in ("", now.owner) for facts in known):
+        # A resource that has only lost pic's identifier is still the one that was accepted.
+        if now.owner not in ("", HAND) and all(
+            facts.owner not in ("", now.owner) for facts in known
+        ):
             self._report(host, "an acceptance passes to another owner", now.owner)
         further = now.unknown_roles.difference(*(facts.unknown_roles for facts in known))
         if further and now.visits:

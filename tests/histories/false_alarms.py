@@ -125,7 +125,11 @@ class FalseAlarms:
         # A block is still due while its end is held, also if the dashboard has lifted it.
         if verdicts and case.record.edited.get("blocked") is False:
             return True
-        has_neighbour = any(host == case.host for _, host in self._tenants.beside)
+        tenants = self._tenants
+        # An Ingress of an unknown class may be served by the proxy too.
+        has_neighbour = any(host == case.host for _, host in tenants.beside) or any(
+            tenants.named(ingress) == case.host for ingress in tenants.deselected
+        )
         if any(ask.is_proxied for ask in asks) and has_neighbour:
             return True
         if all(ask.door.has_login for ask in asks) and not live.door.rules:
