@@ -93,6 +93,7 @@ class Filter:
         is_unread: Whether pic cannot find or read the object that defines it.
         is_partial: Whether strangers may get past it, as they do if a list allows by default.
         merges: Whether its policy adds to a less specific one, and does not replace it.
+        is_misspelt: Whether it is an unknown annotation that one edit would make a known one.
     """
 
     kind: FilterKind
@@ -106,6 +107,7 @@ class Filter:
     spec_hash: str = ""
     is_partial: bool = False
     merges: bool = False
+    is_misspelt: bool = False
 
     @classmethod
     def make_unread(cls, name: str) -> Filter:

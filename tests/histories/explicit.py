@@ -167,6 +167,8 @@ def _has_held_widening(record, door, allowed, old, new):
     gained = admitted(allowed) - admitted(door)
     for name, source in old.items():
         if name not in new:
+            if _has_successor(source, old, new):
+                continue
             limit = source.ask.door
         elif new[name].inherited != source.inherited:
             limit = source.inherited
@@ -181,6 +183,12 @@ def _has_held_widening(record, door, allowed, old, new):
     locks = {lock for lock in LOCKS if getattr(allowed, lock) and getattr(first.ask.door, lock)}
     missing = {part: getattr(first.ask.door, part) for part in record.written - locks}
     return bool(admitted(allowed.but(**missing)) - admitted(allowed) - admitted(door))
+
+
+def _has_successor(source, old, new):
+    """Say whether a host's only source is replaced by one that sets all that it has set."""
+    keys = source.annotations.keys() - _SETTING_NOTHING - {"sso"}
+    return len(old) == len(new) == 1 and all(keys <= it.annotations.keys() for it in new.values())
 
 
 def find_own_doubt(old, new):

@@ -31,6 +31,17 @@ def test_a_login_that_an_unknown_filter_replaces_fails_until_that_is_trusted(sta
     assert (stack.up(), stack.route()) == (0, OPEN)
 
 
+def test_a_typo_in_the_key_of_a_login_blocks_the_host_until_it_is_corrected(stack):
+    stack.exposed(theirs=DOOR)
+    stack.up()
+
+    stack.exposed(theirs={MIDDLEWARES.removesuffix("s"): DOOR[MIDDLEWARES]})
+    assert (stack.up(), stack.route()[0]) == (8, "blocked")
+
+    stack.exposed(theirs=DOOR)
+    assert (stack.up(), stack.route()) == (0, OPEN)
+
+
 def test_a_replaced_login_behind_a_login_of_pangolin_fails_nothing(stack):
     replace_login(stack, sso="true")
 

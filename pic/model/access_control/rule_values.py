@@ -39,6 +39,9 @@ _METHODS = """
 _GLOB = re.compile(r"(?!.*//)([-\w.~/*&=+!$'(),;:@#]|%[0-9A-Fa-f]{2})+", re.ASCII)
 _ASN = re.compile(r"ALL|(AS)?0*[1-9][0-9]*")
 
+# A shorter prefix is more likely a typo, such as /2 for /24.
+_SHORTEST_USUAL_PREFIX = 8
+
 
 def parse_cidr(value: str) -> str:
     """Return an address range in normal form."""
@@ -58,6 +61,8 @@ def parse_cidr(value: str) -> str:
             "an address with the prefix length /0, which means everyone. Write the prefix length"
             " of your network"
         )
+    if enclosing_range.prefixlen < _SHORTEST_USUAL_PREFIX:
+        raise ValueError("an address inside a vast range. Check its prefix length")
     raise ValueError(f"an address inside a range. Write {format_ip(enclosing_range)}")
 
 

@@ -424,6 +424,9 @@ class ExplicitEdits:
             for key, source in ((hash_source(source.about), source) for source in sources)
             if source.kind != names.GATEWAY and source.namespace in host.entry.owners
         }
+        keys = baseline.keys() | present.keys()
+        if _is_only_renamed(old, present) and present.keys() <= standings_of_owners.keys():
+            keys = set(present)
         return [
             _Edit(
                 old=old.get(key),
@@ -432,8 +435,19 @@ class ExplicitEdits:
                 revoked=rollbacks.list_revoked(baseline.get(key, {})),
                 standings=standings_of_owners.get(key, {}),
             )
-            for key in baseline.keys() | present.keys()
+            for key in keys
         ]
+
+
+def _is_only_renamed(old: AccessAnnotations, present: AccessAnnotations) -> bool:
+    """Say whether a host's only source has one successor, which has all of its annotations.
+
+    The loss of the old source then widens nothing that the successor does not ask for.
+    """
+    if len(old) != 1 or len(present) != 1 or old.keys() == present.keys():
+        return False
+    (before,), (after,) = old.values(), present.values()
+    return before.keys() <= after.keys()
 
 
 def _get_retried_annotations(host: HostSubject) -> AccessAnnotations:

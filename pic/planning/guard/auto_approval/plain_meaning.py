@@ -9,6 +9,7 @@ Pangolin applies the first rule that matches a request. `allow` skips the login,
 visitor to the login, and `deny` refuses the request.
 """
 
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -32,9 +33,13 @@ from pic.planning.guard.auto_approval.objections import (
 from pic.planning.hosts import rule_doubts
 from pic.planning.hosts.effective_access import widens_rules
 from pic.planning.sources import list_comments
+from pic.planning.sources.look_alikes import is_one_edit
 
 # The kinds of rule that people use for an exception to a login, such as an office or a webhook.
 _KINDS_OF_EXCEPTIONS = ("ip", "cidr", "path")
+
+# Short names and versions, such as /en or /v2, differ in one character on purpose.
+_WORD = re.compile(r"[A-Za-z]{4,}")
 
 
 def find_excess(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> Objection | None:
@@ -68,13 +73,9 @@ def find_doubted_loss(
     lost = [rule for rule in before.rules if rule.action != ALLOW and rule not in wanted.rules]
     if not (lost and widens_rules(wanted, before.rules, wanted.rules)):
         return None
-    swallowed = {rule for source in sources for rule in list_comments.find_swallowed_rules(source)}
     old_rules = () if is_narrowed else before.rules
-    for rule in lost:
-        if rule in swallowed:
-            return DoubtedLoss(rule, "a comment may have swallowed that rule")
-        if replacement := _find_rule_without_star(rule, old_rules, wanted):
-            return OpenedFolder(rule, replacement)
+    if slip := _find_slip(lost, old_rules, wanted, sources):
+        return slip
     older_doubts = list(rule_doubts.find_doubts(old_rules, has_login=before.has_login))
     for doubt in rule_doubts.find_doubts(wanted.rules, has_login=wanted.has_login):
         # A doubt that the old list raised too does not count against the edit, with one exception.
@@ -89,6 +90,30 @@ def find_doubted_loss(
         if not doubted_before.issuperset(doubt.rules):
             return DoubtedLoss(lost[0], doubt.message)
     return None
+
+
+def _find_slip(
+    lost: Sequence[AccessRule], old: Rules, wanted: AccessPolicy, sources: Sequence[Ingress]
+) -> Objection | None:
+    """Return an objection if a comment, a missing star or a wrong letter explains a lost rule."""
+    swallowed = {rule for source in sources for rule in list_comments.find_swallowed_rules(source)}
+    added = [rule for rule in wanted.rules if rule not in old]
+    for rule in lost:
+        if rule in swallowed:
+            return DoubtedLoss(rule, "a comment may have swallowed that rule")
+        if replacement := _find_rule_without_star(rule, old, wanted):
+            return OpenedFolder(rule, replacement)
+        if typo := next((new for new in added if _may_be_typo(new, rule)), None):
+            return DoubtedLoss(rule, f"{typo} differs from it in only one letter")
+    return None
+
+
+def _may_be_typo(new: AccessRule, lost: AccessRule) -> bool:
+    """Say whether the path of a new rule is that of a lost one, with a slip in one of its words."""
+    if (new.action, new.match) != (lost.action, "path") or lost.match != "path":
+        return False
+    has_same_form = _WORD.sub("w", new.value) == _WORD.sub("w", lost.value)
+    return has_same_form and is_one_edit(new.value, lost.value)
 
 
 def _find_rule_without_star(

@@ -211,11 +211,13 @@ def may_replace_login(found: RouteFilter, before: ProxyEntry) -> bool:
     A login or an external check (the proxy asks another service) always may. So may any other
     filter that is new at the host and may keep visitors out, such as a plugin, since pic warns
     about that filter anyway. A filter that the settings list as `trusted` does not count: it causes
-    no warning, and might do no more than set headers.
+    no warning, and might do no more than set headers. Neither does a misspelt annotation, which
+    the proxy ignores.
     """
     if found.is_check:
         return True
-    return found.may_protect and not found.is_trusted and found.filter.name not in before.filters
+    is_new = found.filter.name not in before.filters
+    return found.may_protect and is_new and not (found.is_trusted or found.filter.is_misspelt)
 
 
 def _make_filter_id(found: RouteFilter) -> FilterId:

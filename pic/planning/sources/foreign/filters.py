@@ -11,6 +11,7 @@ from pic.model.proxies import CERTIFICATE, Filter, FilterKind
 from pic.planning.sources.foreign import foreign_annotations, nginx, peers, values
 from pic.planning.sources.foreign.snippets import SnippetCheck
 from pic.planning.sources.foreign.table import AnnotationRow, Controller, Topic
+from pic.planning.sources.look_alikes import is_one_edit
 
 type Annotations = Mapping[str, str | None]
 
@@ -70,10 +71,27 @@ def build_filters(
             continue
         # A snippet `escapes` if it closes its own block, and so reaches the other routes.
         whole_host = summary.escapes or concerns_whole_host(controller, row, annotations)
-        detail = _describe_filter(row, check)
+        meant = "" if row.listed else _find_meant_key(row.key, controller)
+        detail = f"looks like a typo of {meant}" if meant else _describe_filter(row, check)
         content = values.hash_value(value)
-        found.append(Filter(kind, row.key, detail, content, summary.ranges, whole_host=whole_host))
+        found.append(
+            Filter(
+                kind,
+                row.key,
+                detail,
+                content,
+                summary.ranges,
+                whole_host=whole_host,
+                is_misspelt=bool(meant),
+            )
+        )
     return tuple(found)
+
+
+@lru_cache(maxsize=4096)
+def _find_meant_key(key: str, controller: Controller) -> str:
+    """Return the controller's annotation that is one edit away from an unknown key; else empty."""
+    return next((row.key for row in controller.rows if is_one_edit(key, row.key)), "")
 
 
 def concerns_whole_host(

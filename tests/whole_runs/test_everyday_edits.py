@@ -1,0 +1,71 @@
+"""Edits and slips that a reader of the manual has tried."""
+
+import pytest
+
+from tests.histories.pangolin import DEVS, OPS
+from tests.support.visits import HELD, OK, visited_host
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def app():
+    with visited_host() as visited:
+        visited.settings["autoApprove"] = "explicit"
+        yield visited
+
+
+def rename_ingress(app, old, new):
+    app.write(**old)
+    app.deploy()
+    app.delete("Ingress", "a")
+    app.write(name="chart-a", **new)
+    return app.up().code
+
+
+@pytest.mark.parametrize(("roles", "has_ops"), [("Ops, Devs", True), ("Devs", False)])
+def test_an_ingress_may_change_its_name_and_its_roles_at_once(app, roles, has_ops):
+    assert rename_ingress(app, {"sso_roles": "Ops"}, {"sso_roles": roles}) == OK
+
+    assert (app.admits(roles=(DEVS,)), app.admits(roles=(OPS,))) == (True, has_ops)
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ({"sso": "true"}, {"sso": "false"}),
+        ({"sso_roles": "Ops"}, {}),
+        ({"rules": "deny path /x/*"}, {"sticky_session": "true"}),
+        ({"block_access": "true"}, {"block_access": "false"}),
+    ],
+)
+def test_a_renamed_ingress_that_drops_a_protection_is_held(app, old, new):
+    assert (rename_ingress(app, old, new), app.admits("/x/a")) == (HELD, False)
+
+
+def test_a_typo_in_a_prefix_length_gets_no_advice_to_admit_a_vast_range(app):
+    app.write(sso="true", rules="allow cidr 198.51.100.0/2")
+
+    _, printed = app.say("diff")
+
+    assert ("Check its prefix length" in printed, "192.0.0.0/2" in printed) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "code"),
+    [
+        ("/admin", "/admn", HELD),
+        ("/admin", "/amdin", HELD),
+        ("/admin", "/manage", OK),
+        ("/api/v1", "/api/v2", OK),
+        ("/en", "/es", OK),
+    ],
+)
+def test_a_denied_path_stays_shut_if_one_letter_of_its_rule_changes(app, old, new, code):
+    app.write(rules=f"deny path {old}/*")
+    app.deploy()
+
+    app.write(rules=f"deny path {new}/*")
+
+    assert (app.up().code, app.up().code) == (code, code)
+    assert (app.admits(f"{old}/x"), app.admits(f"{new}/x")) == (code == OK, False)
