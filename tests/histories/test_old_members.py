@@ -186,3 +186,10 @@ def test_a_failed_request_decides_nothing_about_the_age(app, is_old, code):
         assert change(app, ROLE).code != OK
 
     assert app.up().code == code
+
+
+def test_a_key_that_cannot_see_the_age_fails_for_a_role_that_an_annotation_drops(app):
+    start(app, ROLES)
+    app.server.forbid("getResourcePolicy")
+
+    assert says(change(app, ROLE), DEVS_MAY_GET_IN)

@@ -39,10 +39,12 @@ def test_what_pic_had_set_on_a_former_resource_approves_nothing_on_this_one(aske
 
         made = Create("a", by_hand, targets=("/ web.red.svc:80",))
         # While the take-over is held, the resource admits visitors whom the annotations refuse.
-        code = 6 if asked == LOCK else 8
+        # And a role that leaves may be from before Pangolin 1.19.
+        loses_role = "roles" in by_hand
+        code = 6 if asked == LOCK or loses_role else 8
         stack.up(made, Apply("red/a", asked), take_over="a", code=code)
         stack.up(code=code)
-        stack.up(acknowledge="a")
+        stack.up(acknowledge="a", code=6 if loses_role else 0)
         stack.do(Settle())
 
         assert not world.violations, account(world)

@@ -82,7 +82,13 @@ def test_a_take_over_names_the_members_that_go(host):
     host.apply(**ROLE)
 
     assert BOB in host.ask("diff").out
-    assert (host.lab.up().code, host.admitted) == (0, {"ops"})
+    run = host.lab.up()
+    # pic cannot tell whether the resource is older than Pangolin 1.19.
+    assert (run.code, f"user {BOB} may still get in" in run.err, host.admitted) == (
+        6,
+        True,
+        {"ops"},
+    )
 
 
 @slow

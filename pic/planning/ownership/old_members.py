@@ -34,7 +34,7 @@ def _make_first_note(entry: HostEntry | None, live: LiveResource) -> OldMembers 
     if (seen := live.members_if_old) is None:
         return None
     # An administrator may have taken some off the policy since pic set them.
-    deployed = _list_member_ids(entry) if entry else ()
+    deployed = _list_member_ids(entry) if entry and not (entry.gone or live.offered) else ()
     hidden = (it for it in deployed if not (it.part is Part.USERS and seen.has_exact_users))
     return OldMembers(live.pangolin_id, seen.members.union(hidden))
 

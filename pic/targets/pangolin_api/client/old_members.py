@@ -27,23 +27,9 @@ def fetch_members(reader: Reader, live: Live, row: PublicResource) -> SeenMember
     if not live.has_inline_policy or live.policy is not None:
         return None
     path = reader.format_resource_path(live.id)
-    roles = live.roles
-    users = live.users
-    try:
-        policy = as_map(
-            reader.fetch_data(f"{path}/policies", POLICY_ACTION).get("defaultPolicy") or {},
-            "defaultPolicy",
-        )
-    except GoneError, NoRouteError:
+    if (found := _fetch_policy_members(reader, live, row)) is None:
         return None
-    except RejectedError as error:
-        if not is_not_allowed(error):
-            raise
-    else:
-        if row.is_of_pic and not _was_named_by_upgrade(as_str(policy.get("name"))):
-            return None
-        roles = frozenset(it.id for it in reader.fetch_policy_list(live, "roles", parse.parse_role))
-        users = frozenset(it.id for it in reader.fetch_policy_list(live, "users", parse.parse_user))
+    roles, users = found
     has_exact_users = parse.REQUEST_HEADERS not in live.fields and Part.USERS not in live.unread
     if has_exact_users:
         rows = reader.fetch_rows(f"{path}/users", "users", "listResourceUsers", parse.parse_user)
@@ -51,6 +37,27 @@ def fetch_members(reader: Reader, live: Live, row: PublicResource) -> SeenMember
     members = {MemberId(Part.ROLES, str(role)) for role in roles}
     members.update(MemberId(Part.USERS, user) for user in users)
     return SeenMembers(frozenset(members), has_exact_users)
+
+
+def _fetch_policy_members(
+    reader: Reader, live: Live, row: PublicResource
+) -> tuple[frozenset[int], frozenset[str]] | None:
+    """Return the roles and users of a resource's policy; None if the upgrade has not made it."""
+    try:
+        data = reader.fetch_data(f"{reader.format_resource_path(live.id)}/policies", POLICY_ACTION)
+    except GoneError, NoRouteError:
+        return None
+    except RejectedError as error:
+        if not is_not_allowed(error):
+            raise
+        # The age is unknown. On pic's own resource, only the members in the register count.
+        return (frozenset(), frozenset()) if row.is_of_pic else (live.roles, live.users)
+    policy = as_map(data.get("defaultPolicy") or {}, "defaultPolicy")
+    if row.is_of_pic and not _was_named_by_upgrade(as_str(policy.get("name"))):
+        return None
+    roles = reader.fetch_policy_list(live, "roles", parse.parse_role)
+    users = reader.fetch_policy_list(live, "users", parse.parse_user)
+    return frozenset(role.id for role in roles), frozenset(user.id for user in users)
 
 
 def _was_named_by_upgrade(policy_name: str) -> bool:
