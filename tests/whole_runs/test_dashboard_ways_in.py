@@ -5,7 +5,9 @@ import re
 import pytest
 
 from tests.histories import dashboard, doors
+from tests.histories.luck import Luck
 from tests.histories.pangolin import ADMIN, ANN, BOB, DEVS, OPS
+from tests.histories.steps import Kill
 from tests.support.visits import FAILED, HELD, HOST, OK, SHUT, visited_host
 
 pytestmark = pytest.mark.slow
@@ -13,6 +15,7 @@ pytestmark = pytest.mark.slow
 ROLE = {"sso_roles": "Ops"}
 TEAM = {"sso_users": "ann@example.com, bob@example.com"}
 HAND_WORD = doors.secret("password", doors.HAND)
+ADMIN_SERVICE = "admin.red.svc.cluster.local"
 DOMAIN = ("*@example.org",)
 CHECK = {
     "hcEnabled": True,
@@ -262,16 +265,101 @@ def test_a_denial_hides_a_path_whose_old_service_still_answers(app):
     assert (app.up().code, app.answer("/admin"), app.answer()) == (OK, "", "web.red")
 
 
-def test_a_removal_is_held_for_a_backend_from_the_dashboard(app):
+@pytest.mark.parametrize(
+    "addresses", [["172.16.0.9"], [ADMIN_SERVICE], [ADMIN_SERVICE, "docs.red.svc.cluster.local"]]
+)
+def test_a_removal_is_held_for_a_backend_from_the_dashboard(app, addresses):
     start(app)
-    body = {"siteId": app.server.site_id, "ip": "172.16.0.9", "port": 80, "method": "http"}
-    app.server.ask("PUT", f"/resource/{app.id}/target", body)
+    for address in addresses:
+        body = {"siteId": app.server.site_id, "ip": address, "port": 80, "method": "http"}
+        app.server.ask("PUT", f"/resource/{app.id}/target", body)
 
     app.delete("Ingress", "a")
 
     runs = [app.up(), app.up()]
-    assert [(run.code, "172.16.0.9" in run.out) for run in runs] == [(HELD, True)] * 2
-    assert (app.is_blocked, len(app.targets)) == (True, 2)
+    assert [(run.code, all(it in run.out for it in addresses)) for run in runs] == [
+        (HELD, True)
+    ] * 2
+    assert (app.is_blocked, len(app.targets)) == (True, 1 + len(addresses))
+
+
+def test_a_removal_is_not_held_for_an_old_backend_that_a_killed_run_has_left(app):
+    start(app)
+    app.write({"/": "admin"})
+    app.server.luck = Luck(Kill(1))
+    app.up()
+    app.server.luck = Luck()
+    assert len(app.targets) == 2
+
+    app.delete("Ingress", "a")
+
+    assert (app.up().code, app.id) == (OK, None)
+
+
+def cut_rule_and_add(app, rule):
+    start(app, sso="true", rules="allow path /api/*, allow ip 192.0.2.1")
+    app.edit("rules", ("allow ip 192.0.2.1",))
+    app.up()
+    app.write(sso="true", rules=f"allow path /api/*, {rule}, allow ip 192.0.2.1")
+
+
+def test_a_new_allow_rule_does_not_wait_for_a_returning_one(app):
+    app.settings["autoApprove"] = "explicit"
+    cut_rule_and_add(app, "allow path /hook/*")
+
+    runs = [app.up(), app.up(), app.up("--full")]
+
+    assert [(run.code, len(run.report["held"])) for run in runs] == [(HELD, 1)] * 3
+    assert (app.admits("/hook/x"), app.admits("/api/x"), app.admits()) == (True, False, False)
+    assert (app.approve(runs[0]).code, app.admits("/api/x"), app.is_settled()) == (OK, True, True)
+
+
+@pytest.mark.parametrize("rule", ["allow path /api/v2/*", "allow path /a*/*"])
+def test_a_new_allow_rule_waits_if_it_has_visitors_of_a_returning_one(app, rule):
+    app.settings["autoApprove"] = "explicit"
+    cut_rule_and_add(app, rule)
+
+    assert (app.up().code, app.up().code, app.admits("/api/v2/x")) == (HELD, HELD, False)
+
+
+@pytest.mark.parametrize(("approved", "other"), [("/hook/", "/api/"), ("/api/", "/hook/")])
+def test_a_new_and_a_returning_allow_rule_are_approved_separately(app, approved, other):
+    cut_rule_and_add(app, "allow path /hook/*")
+    held = app.up().report["held"]
+    assert (len(held), app.admits(f"{approved}x")) == (2, False)
+
+    app.up("--acknowledge", next(it["digest"] for it in held if approved in it["reason"]))
+    run = app.up()
+
+    assert (run.code, app.admits(f"{approved}x"), app.admits(f"{other}x")) == (HELD, True, False)
+    assert (app.approve(run).code, app.admits(f"{other}x"), app.is_settled()) == (OK, True, True)
+
+
+@pytest.mark.parametrize("kill", [Kill(0), Kill(1), Kill(2)])
+def test_a_kill_beside_a_new_allow_rule_lets_no_other_one_return(app, kill):
+    app.settings["autoApprove"] = "explicit"
+    cut_rule_and_add(app, "allow path /hook/*")
+    app.server.luck = Luck(kill)
+    app.up()
+    app.server.luck = Luck()
+
+    assert (app.up().code, app.up().code) == (HELD, HELD)
+    assert (app.admits("/hook/x"), app.admits("/api/x")) == (True, False)
+
+
+def test_an_annotation_may_copy_a_replaced_rule_after_a_run(app):
+    app.settings["autoApprove"] = "explicit"
+    start(app, sso="true", rules="allow ip 192.0.2.1")
+    app.edit("rules", ("allow ip 192.0.2.2",))
+    app.up()
+
+    app.write(sso="true", rules="allow ip 192.0.2.2")
+
+    assert (app.up().code, app.admits(ip="192.0.2.2"), app.admits(ip="192.0.2.1")) == (
+        OK,
+        True,
+        False,
+    )
 
 
 def test_a_check_from_the_dashboard_follows_its_service_to_a_new_site(app):

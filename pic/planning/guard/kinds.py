@@ -262,7 +262,8 @@ class WiderAccess(_AccessChange):
 class Return(WiderAccess):
     """Someone would get in again whom an administrator has taken off a list in the dashboard.
 
-    A returning name waits alone, so `parts` has none of the lists of names.
+    A returning name waits alone, so `parts` has none of the lists of names. It has the rules unless
+    new ones can pass without the returning ones.
     """
 
 

@@ -7,8 +7,9 @@ A hold deploys the shorter list, and the register then has that. So `HostEntry.c
 was taken off. If the administrator puts it back, it counts as approved again.
 """
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
+from itertools import product
 from typing import Any, NamedTuple
 
 from pic.model.access_control import rule_proof
@@ -56,6 +57,16 @@ def find_cut_lists(entry: HostEntry, live: LiveResource, confirmed: Collection[P
     found: dict[str, Any] = {
         part.value: cut or None for part, _, cut in _find_live_lists(entry, live, confirmed)
     }
+    if (
+        entry.cut_lists.rules
+        and Part.RULES not in confirmed
+        and live.get_knowledge(Part.RULES).is_read
+    ):
+        # Nobody has taken off a new rule that a failed write has left out.
+        unwritten = set(entry.access.rules or ()).difference(live.policy.rules)
+        found[Part.RULES.value] = tuple(
+            rule for rule in entry.cut_lists.rules if rule.action != ALLOW or rule not in unwritten
+        )
     cut_lists = replace(entry.cut_lists, **found)
     return NO_ACCESS if cut_lists == NO_ACCESS else cut_lists
 
@@ -71,6 +82,39 @@ def is_return(widening: Widening, cut_lists: Access) -> bool:
             return parse_rule(rule) in (cut_lists.rules or ())
         case _:
             return False
+
+
+def can_return_alone(widenings: Collection[Widening], returns: Collection[Widening]) -> bool:
+    """Say whether the returning rules can wait while the other widenings of the rules pass.
+
+    The order of rules decides what each of them admits. So that works only if each widening is a
+    new `allow`, and none of them has visitors of a returning rule.
+    """
+    of_rules = [widening for widening in widenings if widening.part is Part.RULES]
+    returning = list_added_rules(it for it in of_rules if it in returns)
+    others = list_added_rules(it for it in of_rules if it not in returns)
+    added = (*returning, *others)
+    if not others or len(added) < len(of_rules) or any(rule.action != ALLOW for rule in added):
+        return False
+    return not any(
+        rule_proof.includes(new, old) or rule_proof.includes(old, new)
+        for new, old in product(others, returning)
+    )
+
+
+def list_added_rules(widenings: Iterable[Widening]) -> Rules:
+    """Return the rules that some widenings add."""
+    return tuple(parse_rule(it.edit.rule) for it in widenings if isinstance(it.edit, RuleAdded))
+
+
+def with_new_rules(cut_lists: Access, declared: Access, planned: Access) -> Access:
+    """Return `cut_lists` with the whole planned list of rules, if a hold deploys a new `allow`."""
+    whole = cut_lists.rules
+    is_outdated = whole and any(
+        rule.action == ALLOW and rule not in whole and rule in (planned.rules or ())
+        for rule in declared.rules or ()
+    )
+    return replace(cut_lists, rules=planned.rules) if is_outdated else cut_lists
 
 
 def _find_live_lists(

@@ -7,7 +7,7 @@ where pic has recorded what it last deployed.
 """
 
 from dataclasses import replace
-from itertools import product
+from itertools import combinations, filterfalse, islice, product
 from typing import Any
 
 from pic.model import serialise
@@ -15,13 +15,15 @@ from pic.model.access_control.access import Access
 from pic.model.access_control.former_names import build_former_lists
 from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.access_control.widening import is_admitted
-from pic.model.backends import HealthCheck
+from pic.model.backends import Backend, HealthCheck
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource
 
 # Each distinct health check multiplies the declarations that `has_edited_backends` tries by up to
 # five. With more checks than this, it gives up.
 _MOST_CHECKS = 4
+# That covers every choice among eight backends.
+_MOST_TRIES = 256
 # Pangolin gives this to a backend for which pic names no priority.
 _DEFAULT_PRIORITY = 100
 
@@ -65,6 +67,22 @@ def has_edited_backends(live: LiveResource, entry: HostEntry) -> bool:
         if serialise.hash_spec(spec) == deployed_hash:
             return False
     return True
+
+
+def find_added_backends(live: LiveResource, entry: HostEntry) -> tuple[Backend, ...]:
+    """Return the backends without which a live host would be as deployed; empty if there are none.
+
+    The register has only a hash, so this tries the smallest sets first, and gives up after many.
+    """
+    backends = live.spec.targets
+    if not has_edited_backends(live, entry):
+        return ()
+    sets = (added for size in range(1, len(backends)) for added in combinations(backends, size))
+    for added in islice(sets, max(len(backends), _MOST_TRIES)):
+        others = tuple(filterfalse(set(added).__contains__, backends))
+        if not has_edited_backends(replace(live, spec=replace(live.spec, targets=others)), entry):
+            return added
+    return ()
 
 
 def _list_possible_declarations(check: HealthCheck) -> set[HealthCheck | None]:

@@ -24,7 +24,7 @@ from pic.model.ingress import parse_service_addresses
 from pic.model.pass_through import HOST_HEADER
 from pic.model.register import HostEntry
 from pic.model.resources import LiveResource
-from pic.planning.ownership.edits import has_edited_backends
+from pic.planning.ownership.edits import find_added_backends, has_edited_backends
 from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.planning.ownership.memory import Memory
 
@@ -40,18 +40,22 @@ def describe_settings(live: LiveResource, memory: Memory) -> list[str]:
     if live.policy.emails == () and not entry.access.emails:
         # The whitelist is on, and its addresses are unread or there are none.
         phrases.append(formats.LOST_WHITELIST)
-    phrases += _describe_backends(live, entry)
+    phrases += _describe_backends(live, entry, is_confirmed=memory.is_confirmed(live.host))
     return [*phrases, *_describe_headers(live.headers, own), *live.list_additions(own)]
 
 
-def _describe_backends(live: LiveResource, entry: HostEntry) -> list[str]:
-    """Return a phrase for each backend outside the cluster, if the backends are not pic's own."""
-    outside = [
+def _describe_backends(live: LiveResource, entry: HostEntry, *, is_confirmed: bool) -> list[str]:
+    """Return a phrase for each backend that was added, or was pointed out of the cluster."""
+    if not has_edited_backends(live, entry):
+        return []
+    # After a failed write, a further backend may be one that pic was about to remove.
+    added = find_added_backends(live, entry) if is_confirmed else ()
+    phrases = (
         formats.LOST_BACKEND + backend.address
         for backend in live.spec.targets
-        if not (backend.is_closed or any(parse_service_addresses([backend.ip])))
-    ]
-    return list(dict.fromkeys(outside)) if outside and has_edited_backends(live, entry) else []
+        if backend in added or not (backend.is_closed or any(parse_service_addresses([backend.ip])))
+    )
+    return list(dict.fromkeys(phrases))
 
 
 def find_access(live: LiveResource, memory: Memory) -> AccessPolicy:

@@ -21,6 +21,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pic.model import names
+from pic.model.access_control.access import ALLOW
 from pic.model.access_control.policy import MEMBERS, OPEN, SECRETS, AccessPolicy, Part
 from pic.model.access_control.widening import (
     WayInAdded,
@@ -323,6 +324,9 @@ class ExplicitEdits:
             login = replace(login, unseen_login=True)
         wanted = effective_access.compute_policy_after(planned, live)
         by_hand = hand_made.find_access(live, memory)
+        if host.entry.own_rules and all(rule.action == ALLOW for rule in by_hand.rules):
+            # Each run removes these from among pic's rules, so no edit is to blame for their loss.
+            by_hand = replace(by_hand, rules=())
         if not host.is_confirmed and wanted.rules == live.policy.rules:
             # A failed write has left pic's own rules in place, and the annotation asks for them
             # again. They must not be mistaken for rules from the dashboard.

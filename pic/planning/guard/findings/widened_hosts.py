@@ -29,7 +29,7 @@ from pic.planning.guard.kinds import GuardedChange
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
-from pic.planning.hosts.cut_lists import is_return
+from pic.planning.hosts.cut_lists import can_return_alone, is_return
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons
 from pic.planning.ownership.plan_request import PlanRequest
@@ -175,8 +175,9 @@ def _make_changes(
                 unreadable.name == UNLISTED for unreadable in request.snapshot.all_unreadable
             ),
         )
-    # The order of rules decides what each of them admits, so they return as a whole list.
     rule_parts = frozenset(widening.part for widening in access.returns) & {Part.RULES}
+    if can_return_alone(found.others, access.returns):
+        rule_parts = frozenset()
     returning = [it for it in found.others if it in access.returns or it.part in rule_parts]
     if returning:
         yield kinds.Return(subject=host, access=access, widenings=returning, parts=rule_parts)

@@ -22,7 +22,7 @@ from pic.planning.guard.auto_approval.explicit_edits import ExplicitEdits
 from pic.planning.guard.findings.opened_names import OpenedNames
 from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
 from pic.planning.guard.rules.cases import GuardRun, HostCase
-from pic.planning.hosts import logins
+from pic.planning.hosts import cut_lists, logins
 from pic.planning.ownership import change_reasons
 from pic.planning.sources import annotations
 
@@ -66,12 +66,15 @@ class EntryNoter:
         if not isinstance(fate, Declared):
             return make_notes()
         waiting = case.live_subject if resource.kept or case.held else None
+        cut = waiting.cut_lists if waiting else NO_NOTES.cut_lists
+        if waiting and waiting.planned and cut.rules:
+            cut = cut_lists.with_new_rules(cut, resource.spec.access, waiting.planned.spec.access)
         return make_notes(
             annotations=self._edits.build_next_baseline(fate),
             login_by_default=self._has_default_login(name),
             bypass=self._opened_names.find_lasting_bypass(resource, case.held) or NO_NOTES.bypass,
             opened_behind_block=self._opened_names.is_opened_behind_block(fate),
-            cut_lists=waiting.cut_lists if waiting else NO_NOTES.cut_lists,
+            cut_lists=cut,
         )
 
     def _choose_excused_signs(self, case: HostCase, resource: Resource) -> tuple[str, ...]:

@@ -24,10 +24,12 @@ from pic.model.notices import Verdict
 from pic.model.resources import LiveResource, Resource
 from pic.planning.guard import kinds
 from pic.planning.guard.approval.hashed_values import list_proxy_tokens
+from pic.planning.guard.findings.widened_hosts import split_widenings
 from pic.planning.guard.kinds import REMOVALS, GuardedChange
 from pic.planning.guard.rules.cases import HostCase
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access, private
+from pic.planning.hosts.cut_lists import can_return_alone, list_added_rules
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import make_live_form
 
@@ -113,6 +115,7 @@ def _make_partial_hold(
     # The held parts of the access, such as the roles or the rules, stay as they were approved. All
     # others follow the plan.
     allowed = _settle_returns(wanted.with_parts_from(host.approved, held_parts), host, changes)
+    allowed = _settle_returning_rules(allowed, wanted, changes)
     # A widening has `ignores_limit` if it ends protection that someone has set outside pic.
     if host.current is None and (
         credentials_from_other_namespace or any(change.ignores_limit for change in changes)
@@ -143,6 +146,27 @@ def _settle_returns(
                 names.add(member)
             allowed = allowed.with_part(widening.part, tuple(sorted(names)))
     return allowed
+
+
+def _settle_returning_rules(
+    allowed: AccessPolicy, wanted: AccessPolicy, held: Sequence[GuardedChange]
+) -> AccessPolicy:
+    """Return a policy without the held `allow` rules, if they have a digest of their own."""
+    if len(held_access := [it for it in held if isinstance(it, kinds.WiderAccess)]) != 1:
+        return allowed
+    (change,) = held_access
+    access = change.access
+    widenings = split_widenings(restrict_policy(access.before, wanted), wanted).others
+    is_held_by_other = any(
+        Part.RULES in kinds.get_held_parts(it) for it in held if it is not change
+    )
+    has_return = any(widening.part is Part.RULES for widening in access.returns)
+    if is_held_by_other or not (has_return and can_return_alone(widenings, access.returns)):
+        return allowed
+    waiting = list_added_rules(change.widenings)
+    return allowed.with_part(
+        Part.RULES, tuple(rule for rule in wanted.rules if rule not in waiting)
+    )
 
 
 def _compute_policy_without_credentials(

@@ -24,7 +24,7 @@ from pic.planning.hosts import reached
 from pic.report.import_report import Entry, Movability
 from pic.targets.pangolin_api import forwarding, sites, take_over
 from pic.targets.pangolin_api.client import check_requests, targets
-from pic.targets.pangolin_api.importing import routers
+from pic.targets.pangolin_api.importing import dashboard_logins, routers
 from pic.targets.pangolin_api.importing.proposals import CannotMoveError, ProposedMove
 
 _NO_HTTPS = "HTTPS stays switched off, which pic status reports as an error"
@@ -95,6 +95,10 @@ class Trial:
         detail = self._published.get_detail(live.pangolin_id)
         if detail and "ssl" in detail.forwarding:
             warnings = [*warnings, _NO_HTTPS]
+        warnings = [
+            *warnings,
+            *dashboard_logins.list_further_ways(live.policy, planned.spec.policy),
+        ]
         kept_settings, _ = forwarding.list_kept_and_lost_settings(
             self._published, live.pangolin_id, planned
         )

@@ -31,6 +31,17 @@ def describe_login(policy: AccessPolicy) -> str:
     return join_with_and(methods) if methods else ""
 
 
+def list_further_ways(live: AccessPolicy, planned: AccessPolicy) -> list[str]:
+    """Return a warning if runs will fail for a login that stays beside the named visitors."""
+    further = [CREDENTIALS[part] for part in live.credentials if part not in planned.managed]
+    if not (further and (planned.roles or planned.users or planned.emails)):
+        return []
+    return [
+        f"Each run will fail for its {join_with_and(further)}, which no annotation sets. Set that"
+        " from a Secret, remove it in the dashboard, or accept the finding"
+    ]
+
+
 def with_require_login(
     proposal: ProposedMove, objects: Objects, routes_of_others: Collection[Ref]
 ) -> ProposedMove:

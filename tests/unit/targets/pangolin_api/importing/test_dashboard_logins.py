@@ -55,6 +55,15 @@ def test_a_share_link_is_no_login_and_a_whitelist_moves_into_code(lab, parts):
     assert "require-login" not in lab.proposed().annotations("a")[NEW]
 
 
+@pytest.mark.parametrize(("parts", "code"), [({"roles": ("Ops",)}, 6), ({}, 0)])
+def test_an_import_warns_exactly_if_runs_will_fail_for_a_password(lab, parts, code):
+    lab.resource("a", WEB, sso=True, password=True, **parts)
+
+    warnings = lab.proposed()["a"]["warnings"]
+
+    assert (lab.move().code, "fail for its password" in str(warnings)) == (code, code == 6)
+
+
 def test_no_object_with_a_public_host_requires_a_login(lab):
     lab.ingress("red/both", "a", "b")
     lab.route("red/mixed", "c", "d")
