@@ -193,3 +193,16 @@ def test_a_key_that_cannot_see_the_age_fails_for_a_role_that_an_annotation_drops
     app.server.forbid("getResourcePolicy")
 
     assert says(change(app, ROLE), DEVS_MAY_GET_IN)
+
+
+@pytest.mark.parametrize("lost", ["state", "register"])
+def test_the_finding_outlasts_the_loss_of_the_state_or_the_register(app, lost):
+    start(app, ROLES)
+    change(app, ROLE)
+
+    if lost == "state":
+        app.site.lose_state("prod")
+    else:
+        app.site.lose_register("prod", app.settings["registerNamespace"])
+
+    assert [says(app.up("--full"), DEVS_MAY_GET_IN) for _ in range(2)] == [True, True]

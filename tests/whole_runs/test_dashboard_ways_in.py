@@ -10,8 +10,6 @@ from tests.histories.pangolin import ADMIN, ANN, BOB, DEVS, OPS
 from tests.histories.steps import Kill
 from tests.support.visits import FAILED, HELD, HOST, OK, SHUT, visited_host
 
-pytestmark = pytest.mark.slow
-
 ROLE = {"sso_roles": "Ops"}
 TEAM = {"sso_users": "ann@example.com, bob@example.com"}
 HAND_WORD = doors.secret("password", doors.HAND)
@@ -294,6 +292,17 @@ def test_a_removal_is_not_held_for_an_old_backend_that_a_killed_run_has_left(app
     app.delete("Ingress", "a")
 
     assert (app.up().code, app.id) == (OK, None)
+
+
+@pytest.mark.parametrize(("is_old", "code"), [(True, FAILED), (False, OK)])
+def test_a_role_that_leaves_fails_a_run_only_if_pangolin_may_have_kept_it(app, is_old, code):
+    start(app, sso_roles="Devs, Ops")
+    if is_old:
+        app.server.store.migrate(app.id)
+
+    app.write(**ROLE)
+
+    assert (app.up().code, app.admits(roles=(DEVS,))) == (code, is_old)
 
 
 def cut_rule_and_add(app, rule):

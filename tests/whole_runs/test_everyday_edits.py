@@ -5,8 +5,6 @@ import pytest
 from tests.histories.pangolin import DEVS, OPS
 from tests.support.visits import HELD, OK, visited_host
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.fixture
 def app():
@@ -69,3 +67,17 @@ def test_a_denied_path_stays_shut_if_one_letter_of_its_rule_changes(app, old, ne
 
     assert (app.up().code, app.up().code) == (code, code)
     assert (app.admits(f"{old}/x"), app.admits(f"{new}/x")) == (code == OK, False)
+
+
+@pytest.mark.parametrize(
+    ("rules", "is_open"), [({}, False), ({"rules": "allow path /api/*"}, True)]
+)
+def test_a_host_that_returns_without_its_login_has_only_the_written_exceptions(app, rules, is_open):
+    app.write(sso_roles="Ops", rules="deny country DE, allow path /api/*")
+    app.deploy()
+    app.delete("Ingress", "a")
+    app.up()
+
+    app.write(**rules)
+
+    assert (app.up().code, app.admits("/api/x"), app.admits()) == (HELD, is_open, False)

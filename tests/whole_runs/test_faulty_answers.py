@@ -9,8 +9,6 @@ from tests.histories import dashboard
 from tests.histories.pangolin import ANN, BOB, DEVS, OPS
 from tests.support.visits import FAILED, HELD, HOST, OK, visited_host
 
-pytestmark = pytest.mark.slow
-
 BOTH = {"sso_roles": "Devs, Ops"}
 STICKY = {"sticky_session": "true"}
 ERROR = 500, {}, {"data": None, "success": False, "error": True, "message": "An error occurred"}
@@ -177,6 +175,7 @@ def test_a_private_resource_that_is_really_gone_returns(app, forbidden):
     assert (app.up().code, len(dashboard.lives(app.server.store, HOST))) == (OK, 1)
 
 
+@pytest.mark.slow
 def test_a_user_who_leaves_between_two_pages_locks_nobody_else_out(app):
     store = app.server.store
     for number in range(1100):

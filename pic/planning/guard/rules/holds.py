@@ -249,6 +249,10 @@ def _make_widening_hold(
     # This takes from `wanted` each part that only keeps visitors out.
     policy = restrict_policy(allowed, wanted)
     live = host.current
+    serves_nobody = live is None or live.is_bare
+    if serves_nobody and Part.RULES in policy.managed and not wanted.private:
+        # The login that stays must not get back the exceptions that the sources have dropped.
+        policy = restrict_policy(policy, policy.with_part(Part.RULES, wanted.rules))
     if policy.private != bool(resource.spec.access.private) and live:
         resource = _with_live_backends(resource, live, is_private=policy.private)
     # pic clears only the parts that are `managed`. So a part that pic set earlier stays managed,
@@ -269,7 +273,6 @@ def _make_widening_hold(
     can_be_written = policy.private == in_force.private and not find_widenings(allowed, in_force)
     # A host without a resource or a backend lets nobody in. The hold must not put it online with a
     # way in that the register remembers, but that the sources no longer ask for.
-    serves_nobody = live is None or live.is_bare
     opens_from_memory = serves_nobody and bool(find_widenings(wanted, in_force))
     if can_be_written and not ends_itself and not opens_from_memory:
         return Waiting(declared)
