@@ -72,6 +72,11 @@ class Admissions:
         # By host: the values that unfinished runs have found there, or were asked for.
         self._unfinished = defaultdict(set)
 
+    def note_rename(self, host):
+        """Note that the dashboard takes a resource from its host, to which pic may return it."""
+        if host in WORDS:
+            self._undone[host] |= _list_values(_list_doors(self._referee.sights[host]))
+
     def deploying(self, _offers):
         self._before = self._referee.sights
         for host in WORDS:

@@ -46,6 +46,9 @@ class FalseAlarms:
 
     def note_step(self, step):
         self._step = step
+        # A filter that stays with the old name of a resource is lost for its new one.
+        if isinstance(step, steps.Rename) and step.host in self._filtered:
+            self._filtered.add(step.to)
         if isinstance(step, _REWRITING):
             self._confirmed.clear()
 

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.histories import dashboard
 from tests.histories.pangolin import DEVS, OPS
 from tests.support.visits import HELD, OK, visited_host
 
@@ -81,3 +82,30 @@ def test_a_host_that_returns_without_its_login_has_only_the_written_exceptions(a
     app.write(**rules)
 
     assert (app.up().code, app.admits("/api/x"), app.admits()) == (HELD, is_open, False)
+
+
+@pytest.mark.parametrize(("rule", "code"), [("allow country NL", HELD), ("allow path /api/*", OK)])
+def test_a_host_that_returns_is_a_second_name_if_strangers_skip_its_login(app, rule, code):
+    app.write(sso_roles="Ops", rules=rule)
+    app.deploy()
+    app.delete("Ingress", "a")
+    app.lab.expose("b")
+    app.up()
+    dashboard.edit(app.server, "b", "password", value=True)
+
+    app.write(sso_roles="Ops", rules=rule)
+    runs = [app.up(), app.up()]
+
+    assert ([run.code for run in runs], app.admits(roles=(OPS,))) == ([code] * 2, code == OK)
+    assert (app.approve(runs[1]).code if code else OK, app.admits(roles=(OPS,))) == (OK, True)
+
+
+def test_a_host_that_moves_without_its_login_has_no_exception_of_its_former_owner(app):
+    app.settings["tenants"] = "one"
+    app.write(sso="true", rules="deny country DE, allow path /api/*")
+    app.deploy()
+    app.delete("Ingress", "a")
+
+    app.write(namespace="blue")
+
+    assert (app.up().code, app.admits("/api/x"), app.admits()) == (HELD, False, False)

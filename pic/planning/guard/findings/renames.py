@@ -20,7 +20,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from pic.model import reach, servers
-from pic.model.access_control.access import Access
+from pic.model.access_control.access import ALLOW, Access
 from pic.model.access_control.policy import LOGINS, OPEN
 from pic.model.notices import Ref
 from pic.model.register import Barrier, GoneBy, HostEntry, hash_source, parse_time
@@ -130,6 +130,10 @@ def _make_second_name_entry(bypass: Bypass, new: Resource, memory: Memory) -> Ho
         tenants=new.tenants,
     )
     entry = _make_inherited_entry(without_login, new, memory)
+    if new.spec.policy.has_login and entry.access.rules:
+        # A host that returns brings its old entry. Its `allow` rules were approved for that time.
+        kept = tuple(rule for rule in entry.access.rules if rule.action != ALLOW)
+        entry = replace(entry, access=replace(entry.access, rules=kept or None))
     with_login = entry.unmanaged.with_parts_from(bypass.login, LOGINS)
     return replace(entry, unmanaged=with_login, second_name_of=bypass.host, bypassed=bypass.barrier)
 

@@ -250,8 +250,10 @@ def _make_widening_hold(
     policy = restrict_policy(allowed, wanted)
     live = host.current
     serves_nobody = live is None or live.is_bare
-    if serves_nobody and Part.RULES in policy.managed and not wanted.private:
-        # The login that stays must not get back the exceptions that the sources have dropped.
+    is_new_service = serves_nobody or host.is_moved_by(resource)
+    if is_new_service and Part.RULES in policy.managed and not wanted.private:
+        # The login that stays must have only the written exceptions. For any other host,
+        # `waiting_hosts` sees to that.
         policy = restrict_policy(policy, policy.with_part(Part.RULES, wanted.rules))
     if policy.private != bool(resource.spec.access.private) and live:
         resource = _with_live_backends(resource, live, is_private=policy.private)
