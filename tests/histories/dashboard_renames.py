@@ -65,7 +65,9 @@ class DashboardRenames:
                 continue
             is_asked = any(ask.namespace == renamed.owner for ask in new.asks)
             is_kept = any(ask.namespace == renamed.owner and ask.door.enabled for ask in old.asks)
-            if renamed.is_hidden and (is_kept or not is_asked):
+            # Another namespace gets the new name only once pic has renamed the resource back.
+            has_rival = bool(new.asks) and not is_asked
+            if renamed.is_hidden and (is_kept or not is_asked) and not has_rival:
                 continue
             if renamed.is_hidden and self._is_uncontested(renamed, old, new):
                 self._hand_over(renamed, old, new)

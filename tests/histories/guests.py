@@ -32,6 +32,8 @@ class Guests:
         self._forgotten = set()
         # By host: what the sources asked for in the runs since the last complete one.
         self._attempted = {}
+        # The hosts that one of those runs was to narrow for an Ingress without pic's class.
+        self._narrowed = set()
 
     def deploying(self, _offers):
         self._before = self._referee.sights
@@ -50,6 +52,10 @@ class Guests:
                 is_held = full_name(host) in result.held
                 referee.report(INVARIANT, host, self._check_guests(case, sight, is_held=is_held))
             self._attempted[host] = [] if is_done else [*self._attempted.get(host, ()), *case.asks]
+            if is_done:
+                self._narrowed.discard(host)
+            elif host in map(self._tenants.named, self._tenants.deselected):
+                self._narrowed.add(host)
             if is_done and self._is_lost(case, sight):
                 referee.met["a deleted resource cannot return"] += 1
                 if result.code == 0:
@@ -128,7 +134,8 @@ class Guests:
         before = self._before[case.host]
         if not before.lives and self._must_return(case, is_held=is_held):
             before = self._last_sights[case.host]
-        if not before.visits or self._may_go_down(case, before, is_held=is_held):
+        is_unsure = not before.visits or case.host in self._narrowed
+        if is_unsure or self._may_go_down(case, before, is_held=is_held):
             return NOBODY
         old, guests = before.lives[0].door, before.visits
         # The old sources are those that a killed run has noted in the register.

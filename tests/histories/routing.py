@@ -165,7 +165,10 @@ class Routing:
         # Pangolin has one router for a path, so it cannot keep a part of another one's backends.
         if reached == frozenset(path.services) and reached <= self._tenants.workloads:
             return common, own | reached
-        return _NOBODY if is_held else own & reached, own | (reached if common else _NOBODY)
+        # Once an exact path is deleted, a live prefix of the same name may answer as it is written.
+        behind = before.by_path.get((probe, False), _NOBODY).intersection(path.services)
+        most = own | behind | (reached if common else _NOBODY)
+        return _NOBODY if is_held else own & reached, most
 
     def _check_losses(self, result, now):
         if result.code != 0:
