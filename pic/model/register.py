@@ -33,7 +33,7 @@ BUCKETS = "0123456789abcdef"
 # Stands in place of a digit for the ConfigMap of `Register.known`.
 ORGANISATION = "org"
 # The annotations about access, by the hash of their source and then by name
-# (`guard.access_annotations`).
+# (`sources.access_annotations`).
 type AccessAnnotations = Mapping[str, Mapping[str, str]]
 _LATEST = datetime(9000, 1, 1, tzinfo=UTC)
 

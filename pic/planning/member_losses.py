@@ -20,13 +20,13 @@ from pic.model.published import Members
 from pic.model.register import hash_source
 from pic.model.resources import LiveResource, Resource
 from pic.planning.desired import Desired
-from pic.planning.guard.auto_approval import access_annotations, invitations, rollbacks
+from pic.planning.guard.auto_approval import invitations, rollbacks
 from pic.planning.guard.rules.protectors import Protectors
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access, written_members
 from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.planning.ownership.plan_request import PlanRequest
-from pic.planning.sources import annotations
+from pic.planning.sources import access_annotations, annotations
 from pic.planning.sources.keys import PASSING
 
 # The live hosts that no source asks for, by the hash of each former source.

@@ -342,7 +342,8 @@ def check_not_public(case, sight):
     asks = [ask for ask in case.closings(live) if ask.door.enabled and not ask.is_public]
     strangers = sight.visits & STRANGERS
     # pic leaves an `allow` from the dashboard in place, so strangers would skip any login.
-    if "rules" in case.record.edited or case.record.lost:
+    # Once it has lost its memory, its own rules count as such.
+    if "rules" in case.record.edited or case.record.lost or "rules" not in case.record.named:
         strangers -= admitted(live.door.but(sso=True))
     if asks and strangers:
         if case.record.excuse(Excuse.MAY_WAIT, applies=_has_waiting_list(live, asks)):

@@ -49,6 +49,30 @@ pytestmark = pytest.mark.slow
 BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
 SSO = {"sso": "true"}
 FOUND = {
+    "a route takes an exception away while its Gateway is missing": [
+        Set({"hostPolicy": dict.fromkeys(("red", "blue"), ("*.example.com",))}),
+        Gateway("for-red", {"rules": "- deny country DE"}),
+        Apply("red/a", SSO | {"rules": "- allow path /admin/*"}, route="hosted"),
+        Up(acknowledge="a"),
+        Gateway("for-red", None, admits=False),
+        Up(),
+        Apply("red/a", SSO, route="hosted"),
+        Up(),
+    ],
+    "a route names its visitors although its Gateway leaves only SSO": [
+        Gateway("gates", SSO),
+        Apply("red/a", SSO | PASSWORD, route="routes"),
+        Up(),
+        Edit("a", "pincode", value=True),
+        Up(),
+    ],
+    "a resource that is renamed back brings its password along": [
+        Apply("red/a", {"sso-roles": "Devs"}),
+        Up(),
+        Edit("a", "password", value=True),
+        Rename("a"),
+        Up(),
+    ],
     "a renamed role stays known while its return is held": [
         Apply("red/a", {"sso-roles": "Devs, Ops"}),
         Up(),

@@ -4,7 +4,7 @@ A plan needs all annotations of a host to be valid. `narrowing` does not, so her
 is invalid or misspelt, or whose Secret is unusable, only counts as unclear.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from typing import Any
@@ -23,6 +23,9 @@ from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
 from pic.planning.sources.keys import IMPLY_SSO, PASSING
 from pic.settings.parse import Settings
 lazy from pic.planning.hosts.gateway import route_options
+lazy from pic.planning.sources import access_annotations
+
+_RULES = PASSING[Part.RULES]
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,7 +151,19 @@ def find_unseen_annotations(entry: HostEntry, sources: Iterable[Ingress]) -> fro
         missing &= gateways  # New sources have replaced all the old ones, as after a rename.
     seen = {pair for key in recorded.keys() & read for pair in recorded[key].items()}
     unseen = {pair for key in missing for pair in recorded[key].items()}
-    return frozenset(name for name, value in unseen - seen if value != SWITCH_OFF)
+    found = frozenset(name for name, value in unseen - seen if value != SWITCH_OFF)
+    # pic cannot tell which `allow` the missing source had, so a revocation by another one decides.
+    if _RULES in found and any(
+        _has_edited_rules(read[key], recorded[key]) for key in recorded.keys() & read
+    ):
+        return found - {_RULES}
+    return found
+
+
+def _has_edited_rules(source: Ingress, recorded: Mapping[str, str]) -> bool:
+    """Say whether a source has changed or deleted the rules that the register has of it."""
+    (present,) = access_annotations.summarise([source]).values()
+    return _RULES in recorded and present.get(_RULES) != recorded[_RULES]
 
 
 def _hash_gateway(name: str) -> str:

@@ -105,7 +105,11 @@ class WrittenAccessReader:
         sso = access_merge.has_sso(options) or (entry.sso and Part.SSO in unseen)
         if self._settings.default_login and not any(map(logins.decides_login, options)):
             sso = self._needs_default_login(sources, live, entry)
-        names_visitors = any(getattr(access, part) is not None for part in _NAMING)
+        # A source names visitors even if its Gateway, or another source, leaves only SSO.
+        accesses = (access, *(claim.options.access for claim in written.separate))
+        names_visitors = snapshot.schema.access and any(
+            getattr(each, part) is not None for each in accesses for part in _NAMING
+        )
         access = self._fill_unnamed_parts(access, entry, unseen)
         is_blocked = any(source_options.block_access for source_options in options)
         policy = make_declared_policy(access, sso=sso, blocked=is_blocked)

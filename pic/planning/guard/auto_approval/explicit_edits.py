@@ -39,8 +39,7 @@ from pic.model.register import AccessAnnotations, has_expired, hash_source
 from pic.model.resources import LiveResource, Resource
 from pic.planning.desired import Desired
 from pic.planning.guard import kinds
-from pic.planning.guard.auto_approval import access_annotations, protection_wishes, rollbacks
-from pic.planning.guard.auto_approval.access_annotations import BLOCK, SSO
+from pic.planning.guard.auto_approval import protection_wishes, rollbacks
 from pic.planning.guard.auto_approval.invitations import Invitations
 from pic.planning.guard.auto_approval.objections import MOST_LOGINS, Objection, PlainObjection
 from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
@@ -50,6 +49,8 @@ from pic.planning.hosts import effective_access
 from pic.planning.hosts.cut_lists import is_return
 from pic.planning.ownership import hand_made
 from pic.planning.ownership.plan_request import PlanRequest
+from pic.planning.sources import access_annotations
+from pic.planning.sources.access_annotations import BLOCK, SSO
 from pic.planning.sources.foreign import backends
 from pic.planning.sources.keys import IMPLY_SSO, PASSING, REQUIRE_LOGIN, VISIBILITY
 lazy from pic.planning.guard.auto_approval import plain_meaning

@@ -27,10 +27,9 @@ from pic.model.notices import make_digest
 from pic.model.published import Members, fold_user_name
 from pic.model.register import HostEntry, hash_source
 from pic.model.resources import Resource
-from pic.planning.guard.auto_approval import access_annotations
 from pic.planning.hosts import written_members
 from pic.planning.ownership.plan_request import PlanRequest
-from pic.planning.sources import annotations
+from pic.planning.sources import access_annotations, annotations
 from pic.planning.sources.keys import PASSING
 
 # A longer list gets no note, so that it cannot fill the register. Its new names need an approval.

@@ -15,7 +15,7 @@ from typing import assert_never
 from pic.core import wording
 from pic.model.access_control.access import AccessRule
 from pic.model.notices import Misplaced, Ref
-from pic.planning.guard.auto_approval.access_annotations import BLOCK, SSO
+from pic.planning.sources.access_annotations import BLOCK, SSO
 from pic.planning.sources.annotations import MOST_SHOWN
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 

@@ -20,7 +20,7 @@ from pic.model import formats
 from pic.model.access_control.policy import OPTIONAL, AccessPolicy, Part
 from pic.model.formats import LEFT_NOTE, REVOKED_NOTE, SWITCH_IMPLIED, SWITCH_OFF, SWITCH_ON
 from pic.model.register import AccessAnnotations
-from pic.planning.guard.auto_approval.access_annotations import PROVIDER, SSO
+from pic.planning.sources.access_annotations import PROVIDER, SSO
 from pic.planning.sources.keys import PASSING
 
 # The part of a policy for each annotation that can give visitors a way in.

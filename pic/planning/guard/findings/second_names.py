@@ -29,13 +29,13 @@ from pic.model.notices import Ref
 from pic.model.register import Barrier, hash_source
 from pic.model.resources import LiveResource, Resource
 from pic.planning.desired import Desired
-from pic.planning.guard.auto_approval.access_annotations import SSO
 from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
 from pic.planning.ownership import hand_made, moves
 from pic.planning.ownership.live_entries import make_entry_from_live
 from pic.planning.ownership.owner_kinds import USABLE
 from pic.planning.ownership.plan_request import PlanRequest
+from pic.planning.sources.access_annotations import SSO
 
 # To hold a second name, pic pretends that it once had the login of the other host, so that
 # publishing it looks like the removal of a login, which needs an approval. If the other host is

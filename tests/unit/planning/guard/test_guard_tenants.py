@@ -13,7 +13,7 @@ from pic.model.names import SEED_LABELS, STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.register import GoneBy, HostEntry
 from pic.model.spec import TunnelRef
-from pic.planning.guard.auto_approval.access_annotations import summarise
+from pic.planning.sources.access_annotations import summarise
 from pic.settings.parse import Tenants
 from tests.support.memories import NOW, OURS, entry, register
 from tests.support.tenants import (

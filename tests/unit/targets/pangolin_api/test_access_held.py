@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from pic.planning.guard.auto_approval.access_annotations import summarise
+from pic.planning.sources.access_annotations import summarise
 from pic.run.context import RunContext
 from tests.support.api import ingress
 from tests.support.pass_through import passing
