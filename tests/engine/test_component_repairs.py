@@ -34,7 +34,8 @@ def test_a_lost_record_is_updated_and_a_failed_delete_of_a_lost_host_ends_the_ru
 
     [number] = project.pangolin.store.resources
     Caller(project.pangolin)("DELETE", f"/resource/{number}")
-    project.pangolin.inject(Fault("answer", path=f"/resource/{number}$", status=403))
+    # The first request confirms that the resource is gone.
+    project.pangolin.inject(Fault("answer", path=f"/resource/{number}$", skip=1, status=403))
     project.write(IMPATIENT, program)
     stalled = project.up("--continue-on-error")
     assert stalled.code != 0

@@ -146,6 +146,8 @@ def test_the_doctor_misses_each_verb_of_the_account_up(stage, granting):
 
     # With pic:namespaces, pic lists none.
     reviewed = [verb for verb in UP if not (verb.is_optional and verb.wide)]
+    # The doctor asks for no kind that the cluster lacks.
+    reviewed = [verb for verb in reviewed if verb.resource != "middlewares"]
     denied = [it.message for it in findings if it.name == "permissions"]
     # The longest first, since one permission may begin with the words of another.
     permissions = sorted({str(it.permission(stage.name)) for it in reviewed}, key=len, reverse=True)

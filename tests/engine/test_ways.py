@@ -131,7 +131,8 @@ def test_a_withheld_list_stops_no_other_host_and_fails_what_it_leaves_open(way):
 
     way.ask("inside", PRIVATE | BLOCK)
     way.stage.delete_ingress("old")
-    assert any(all(fact in it for fact in facts) for it in way.up().warnings)
+    assert mentions("".join(way.up(code=1).complaints), *facts)
+    assert way.reach("old") == "nothing"
     way.ask("new")
     assert mentions("".join(way.up(code=1).complaints), *facts)
     # A private resource that pic cannot list may have the name of the new host.
