@@ -42,8 +42,6 @@ class Referee:
         self.records = {host: Record(self._excuse) for host in HOSTS}
         self.violations, self.excused, self.forbidden = [], Counter(), ""
         self.cases, self._made, self._spoiled, self.met = {}, set(), set(), Counter()
-        # The hosts that `give_up` has got.
-        self.contested = set()
         self.tenancy = Tenancy(server, tenants, self)
         self.strays = Strays(tenants, self)
         self.take_overs = TakeOvers(server, tenants, self)
@@ -104,7 +102,6 @@ class Referee:
         keys = {(host, False) for host in hosts}
         self.met["a contested rename leaves two hosts unjudged"] += not keys <= self._spoiled
         self._spoiled |= keys
-        self.contested.update(hosts)
 
     # What others do
 

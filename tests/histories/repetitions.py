@@ -45,12 +45,12 @@ def list_holds(result):
     return sorted((change["host"], change["verdict"], change["digest"]) for change in changes)
 
 
-def check_second_run(first, second, *, has_register, unjudged=()):
+def check_second_run(first, second, *, has_register):
     """Check the `Run` that follows the result `first`."""
     postponed = list_postponed(first)
     for host in HOSTS:
         old, new = second.before[host], second.after[host]
-        if _read_access(old) != _read_access(new) and host not in (*postponed, *unjudged):
+        if _read_access(old) != _read_access(new) and host not in postponed:
             yield "a repeated run changes access", f"{host}: {old} becomes {new}"
     if has_register and not postponed and any(label == LOST for _, label in second.result.findings):
         yield "a repeated run fails for a loss", second.result.err

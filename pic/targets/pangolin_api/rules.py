@@ -184,7 +184,8 @@ class ApiRules(HostRules):
                     f"someone has renamed the resource of {live.host} to {new_name} in Pangolin's"
                     f" dashboard. pic follows that only if the namespace of {live.host} asks for"
                     " the new name in place of the old one, with the same visibility, and may have"
-                    " it. Otherwise rename the resource back"
+                    " it. Otherwise rename the resource back. If this run does that, run pic again"
+                    " after this deployment"
                 )
         return messages
 
