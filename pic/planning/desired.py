@@ -124,6 +124,13 @@ class HostNarrower(Protocol):
         """Return a host without the visitors whom its sources refuse."""
 
 
+class VoidMove(NamedTuple):
+    """A host that cannot move, and why the new namespace cannot expose it."""
+
+    host: str
+    obstacle: str
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Desired:
     """The resources and DNS records that should exist, with the facts that later steps need.
@@ -138,6 +145,8 @@ class Desired:
         foreign_records: The requested hosts for which another client has made a DNS record.
         unread_lists: Why pic could not read each list of Pangolin that a host needs.
         approved_moves: The digest of each approved move that both namespaces ask for, by host.
+        void_moves: The moves that are approved but impossible, by digest. Their hosts stay with
+            their owners, and follow those owners' edits.
         moved_from: The namespace that lost a host by such a move and still asks for it, by host.
         approved_owners: The digest by which a namespace becomes a further owner, by host and
             namespace.
@@ -176,6 +185,7 @@ class Desired:
     unread_lists: tuple[str, ...] = ()
 
     approved_moves: Mapping[str, str] = frozendict()
+    void_moves: Mapping[str, VoidMove] = frozendict()
     moved_from: Mapping[str, str] = frozendict()
     approved_owners: Mapping[str, Mapping[str, str]] = frozendict()
     rerouted: frozenset[str] = frozenset()

@@ -34,9 +34,6 @@ def list_postponed(result):
     """Return the hosts that a run says it leaves to the next one."""
     entries = re.findall(r"(?m)^  \S (\S+) .*\n((?: {6}.*\n)*)", result.out + result.err)
     names = {name for name, text in entries if _ASKS_FOR_RUN.search(text)}
-    names.update(
-        re.findall(r"does not move (\S+), .* until a run without", result.out + result.err)
-    )
     return [host for host in HOSTS if full_name(host) in names]
 
 

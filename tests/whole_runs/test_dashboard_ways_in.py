@@ -4,11 +4,11 @@ import re
 
 import pytest
 
-from tests.histories import dashboard, doors
+from tests.histories import dashboard, doors, objects
 from tests.histories.luck import Luck
 from tests.histories.pangolin import ADMIN, ANN, BOB, DEVS, OPS
 from tests.histories.steps import Kill
-from tests.support.visits import FAILED, HELD, HOST, OK, SHUT, visited_host
+from tests.support.visits import FAILED, HELD, HOST, OK, SHUT, rule, visited_host
 
 ROLE = {"sso_roles": "Ops"}
 TEAM = {"sso_users": "ann@example.com, bob@example.com"}
@@ -37,6 +37,10 @@ def app():
 def start(app, paths=None, **annotations):
     app.write(paths, **annotations)
     app.deploy()
+
+
+def put_gateway(app, annotations):
+    app.site.put("Gateway", "edge", "direct", objects.gateway(annotations, admits=True))
 
 
 def accept(app, run):
@@ -305,11 +309,11 @@ def test_a_role_that_leaves_fails_a_run_only_if_pangolin_may_have_kept_it(app, i
     assert (app.up().code, app.admits(roles=(DEVS,))) == (code, is_old)
 
 
-def cut_rule_and_add(app, rule):
+def cut_rule_and_add(app, added):
     start(app, sso="true", rules="allow path /api/*, allow ip 192.0.2.1")
     app.edit("rules", ("allow ip 192.0.2.1",))
     app.up()
-    app.write(sso="true", rules=f"allow path /api/*, {rule}, allow ip 192.0.2.1")
+    app.write(sso="true", rules=f"allow path /api/*, {added}, allow ip 192.0.2.1")
 
 
 def test_a_new_allow_rule_does_not_wait_for_a_returning_one(app):
@@ -323,10 +327,10 @@ def test_a_new_allow_rule_does_not_wait_for_a_returning_one(app):
     assert (app.approve(runs[0]).code, app.admits("/api/x"), app.is_settled()) == (OK, True, True)
 
 
-@pytest.mark.parametrize("rule", ["allow path /api/v2/*", "allow path /a*/*"])
-def test_a_new_allow_rule_waits_if_it_has_visitors_of_a_returning_one(app, rule):
+@pytest.mark.parametrize("added", ["allow path /api/v2/*", "allow path /a*/*"])
+def test_a_new_allow_rule_waits_if_it_has_visitors_of_a_returning_one(app, added):
     app.settings["autoApprove"] = "explicit"
-    cut_rule_and_add(app, rule)
+    cut_rule_and_add(app, added)
 
     assert (app.up().code, app.up().code, app.admits("/api/v2/x")) == (HELD, HELD, False)
 
@@ -397,3 +401,28 @@ def test_a_held_move_says_that_it_loses_a_check_from_the_dashboard(app):
 
     assert "The resource loses the health check of" in " ".join(run.out.split())
     assert [it["hcEnabled"] for it in app.targets] == [False]
+
+
+@pytest.mark.parametrize(("named", "code"), [({"password_secret_ref": "door"}, FAILED), ({}, OK)])
+def test_a_route_names_its_visitors_although_its_gateway_leaves_only_sso(app, named, code):
+    put_gateway(app, {"sso": "true"})
+    app.route(rule("/"), sso="true", **named)
+    app.deploy()
+
+    app.edit("pincode", value=True)
+
+    assert app.up().code == code
+
+
+@pytest.mark.parametrize("rules", [{}, {"rules": "allow path /api/*"}], ids=["dropped", "kept"])
+def test_a_route_decides_on_its_exception_while_its_gateway_is_missing(app, rules):
+    put_gateway(app, {"rules": "deny country DE"})
+    app.route(rule("/"), sso="true", rules="allow path /api/*")
+    app.deploy()
+    app.delete("Gateway", "direct", "edge")
+
+    app.route(rule("/"), sso="true", **rules)
+    app.up()
+
+    assert (app.admits("/api/x"), app.admits("/api/x", country="DE")) == (bool(rules), False)
+    assert app.admits(roles=(ADMIN,))

@@ -1,5 +1,7 @@
 """Edits and slips that a reader of the manual has tried."""
 
+import re
+
 import pytest
 
 from tests.histories import dashboard
@@ -109,3 +111,22 @@ def test_a_host_that_moves_without_its_login_has_no_exception_of_its_former_owne
     app.write(namespace="blue")
 
     assert (app.up().code, app.admits("/api/x"), app.admits()) == (HELD, False, False)
+
+
+@pytest.mark.parametrize(("rival", "answer"), [("missing", "admin.red"), ("web", "web.blue")])
+def test_an_approved_move_that_cannot_happen_delays_no_edit_of_the_owner(app, rival, answer):
+    app.write()
+    app.deploy()
+    app.write({"/": rival}, namespace="blue")
+    (digest,) = set(re.findall(r"--acknowledge (\w+)", app.say("diff")[1]))
+    app.write({"/": "admin"})
+
+    run = app.up("--acknowledge", digest)
+
+    printed = " ".join((run.out + run.err).split())
+    assert (run.code, app.answer()) == (OK, answer)
+    assert ("does not move" in printed, "was approved" in printed) == (
+        rival != "web",
+        rival == "web",
+    )
+    assert "matches no held change" not in printed

@@ -4,14 +4,20 @@
 ask `rules` about the differences between targets.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import fields, replace
 from functools import cache
 
 from pic.model import names
 from pic.model.notices import Reason, Stop
 from pic.model.troubles import Cause, merge_causes
-from pic.planning.desired import Claimants, Desired, RefusedClaim, group_refusals_by_source
+from pic.planning.desired import (
+    Claimants,
+    Desired,
+    RefusedClaim,
+    VoidMove,
+    group_refusals_by_source,
+)
 from pic.planning.hosts.backends.backend_resolver import Resolver, Services
 from pic.planning.hosts.claiming import load_optional_planners
 from pic.planning.hosts.claims import ClaimedHost, Claims, MergedHost
@@ -63,7 +69,8 @@ def build_desired_state(
         middlewares=cache(lambda: Middlewares(snapshot.middlewares)),
         sees_dashboard=request.knows_logins and snapshot.published is not None,
     )
-    hosts = list(_merge_hosts(claims, request, merger))
+    void_moves = _find_void_moves(claims, request, merger)
+    hosts = list(_merge_hosts(claims, _without_digests(request, void_moves), merger))
     if claims.of_ports:
         # `PortMerger` is a subclass of `Merger`, and gets the same attributes.
         shared = {field.name: getattr(merger, field.name) for field in fields(merger)}
@@ -86,6 +93,7 @@ def build_desired_state(
     return replace(
         collected,
         narrowers=(merger.narrower,),
+        void_moves=void_moves,
         removal_reasons=change_reasons.explain_host_removals(
             request, inventory, collected, refusals
         ),
@@ -102,7 +110,33 @@ def _index_services(request: PlanRequest) -> Services | None:
     return None if snapshot.services is None else snapshot.index_services()
 
 
-def _merge_hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[MergedHost]:
+def _find_void_moves(claims: Claims, request: PlanRequest, merger: Merger) -> dict[str, VoidMove]:
+    """Return the value of `Desired.void_moves`, by planning the approved moves without a log."""
+    if not request.settings.given_digests:
+        return {}
+    moved = _merge_hosts(claims, request, replace(merger, notices=NoticeLog()), only_moves=True)
+    return {
+        merged.claimed.move_digest: VoidMove(
+            merged.claimed.host, next((problem.message for problem in merged.obstacles), "")
+        )
+        for merged in moved
+        if merged.resource is None
+    }
+
+
+def _without_digests(request: PlanRequest, digests: Collection[str]) -> PlanRequest:
+    """Return a request in which some digests approve no move."""
+    if not digests:
+        return request
+    limits = request.memory.limits
+    others = ",".join(sorted(limits.settings.given_digests.difference(digests)))
+    limits = replace(limits, settings=replace(limits.settings, acknowledge=others))
+    return replace(request, memory=replace(request.memory, limits=limits))
+
+
+def _merge_hosts(
+    claims: Claims, request: PlanRequest, merger: Merger, *, only_moves: bool = False
+) -> Iterator[MergedHost]:
     """Decide who gets each public host, and yield each host with its resource, if it gets one."""
     notices = merger.notices
     # Namespace and host of each HTTPRoute that its Gateway does not accept.
@@ -114,6 +148,8 @@ def _merge_hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterat
     claimed_hosts = list(
         settle_hosts(claims.of_hosts, merger.inventory, request.memory, notices, detached)
     )
+    if only_moves:
+        claimed_hosts = [claimed for claimed in claimed_hosts if claimed.move_digest]
     yield from (MergedHost(claimed) for claimed in claimed_hosts if not claimed.claims)
     won: Iterable[ClaimedHost] = (claimed for claimed in claimed_hosts if claimed.claims)
     # A host gets an error if its Gateway or ingress controller cannot serve all of it.

@@ -42,7 +42,9 @@ class Approvals:
         co_owner_digests = (
             by_namespace.values() for by_namespace in desired.approved_owners.values()
         )
-        self._unused = self._given.difference(desired.approved_moves.values(), *co_owner_digests)
+        self._unused = self._given.difference(
+            desired.approved_moves.values(), desired.void_moves, *co_owner_digests
+        )
 
     def approve_changes(self, changes: Sequence[GuardedChange]) -> list[GuardedChange]:
         """Return the changes that the user has approved, one by one or all at once.
