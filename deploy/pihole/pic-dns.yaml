@@ -14,7 +14,7 @@ spec:
       serviceAccountName: pic-dns
       containers:
         - name: pic
-          image: images.example/platform/pic:0.12.0             # your build of pic's image
+          image: images.example/platform/pic:0.13.0             # your build of pic's image
           # With these arguments, the pod takes over the records that `pic up` has created.
           # Comment them out again once it has.
           # Give any other setting in the same way, such as --config=maxRemovals=1000.

@@ -192,7 +192,7 @@ def test_the_overlay_in_the_documentation_can_be_built(plane: ControlPlane, tmp_
     (template,) = templates(objects)
     container, volumes = template["spec"]["containers"][0], template["spec"]["volumes"]
     config_maps = {item["metadata"]["name"] for item in objects if item["kind"] == "ConfigMap"}
-    assert container["image"] == "images.example/platform/pic:0.12.0"
+    assert container["image"] == "images.example/platform/pic:0.13.0"
     assert {
         container["envFrom"][0]["configMapRef"]["name"],
         volumes[-1]["projected"]["sources"][0]["configMap"]["name"],

@@ -37,7 +37,7 @@ spec:
           restartPolicy: Never
           containers:
             - name: pic
-              image: pic:0.12.0
+              image: pic:0.13.0
               args:
                 - up
                 - --stack=prod

@@ -61,7 +61,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: pic
-              image: pic:0.12.0
+              image: pic:0.13.0
               command: [python, -m, pic.cluster.pulumi_stacks]
               # After the namespace come the names of the Stack objects.
               args: [$(NAMESPACE), pic-prod]

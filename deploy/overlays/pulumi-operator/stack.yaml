@@ -34,7 +34,7 @@ spec:
     spec:
       # The image from deploy/Containerfile. The `images` field of kustomize does not reach this
       # field, so patch it. The init container and the CronJob need the same image.
-      image: pic:0.12.0
+      image: pic:0.13.0
       podTemplate:
         metadata:
           labels: {app.kubernetes.io/name: pic, app.kubernetes.io/component: up}
@@ -48,7 +48,7 @@ spec:
           initContainers:
             # It runs after the operator's own, which fetch the repository.
             - name: pic
-              image: pic:0.12.0
+              image: pic:0.13.0
               command: [sh, /app/deploy/image/workspace.sh, /share/workspace]
               securityContext:
                 allowPrivilegeEscalation: false

@@ -29,7 +29,7 @@ spec:
       terminationGracePeriodSeconds: 60
       containers:
         - name: pic
-          image: pic:0.12.0
+          image: pic:0.13.0
           args:
             - watch
             - --stack=prod

@@ -1,5 +1,6 @@
 """The version of pic."""
 
+import re
 import tomllib
 from pathlib import Path
 
@@ -43,3 +44,12 @@ def test_this_source_has_the_same_version_by_another_path(tmp_path: Path) -> Non
 @pytest.mark.parametrize("version", ["0.10.0", "0.10.0-rc.1", "1.2.3-beta.20", "4.35.0-alpha.1792"])
 def test_pulumi_gets_the_version_of_a_package_as_its_tag_spells_it(version):
     assert spell_for_pulumi(spell_for_python(version)) == version
+
+
+def test_the_top_section_of_the_changelog_has_the_version_of_the_code():
+    """Otherwise two programs get one number, and users skip the steps of their upgrade."""
+    headings = re.findall(r"^## (.*)", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)
+
+    # A release candidate shares the section of its release.
+    assert headings[0] == RELEASE.partition("-")[0]
+    assert "Unreleased" not in headings
