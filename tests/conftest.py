@@ -27,6 +27,7 @@ from tests.support.systems import System, simulate
 pytest_plugins = [
     "tests.support.surroundings",
     "tests.support.finalizers",
+    "tests.support.first_runs",
     "tests.support.parts",
     "tests.support.wording",
 ]

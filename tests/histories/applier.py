@@ -19,6 +19,7 @@ from google.protobuf import empty_pb2
 from google.protobuf.json_format import MessageToDict
 from pulumi.runtime import mocks, settings, stack
 from pulumi.runtime.proto import resource_pb2 as proto
+from pulumi.runtime.proto import source_pb2
 
 STACK, PROVIDER = "pulumi:pulumi:Stack", "pulumi:providers:"
 NOT_REPLACEABLE = "previously-imported resources that still specify an ID may not be replaced"
@@ -105,6 +106,8 @@ class Operation(mocks.MockMonitor):
             patch("pulumi.resource_hooks.register_resource_hook", self._add_hook),
             # What `AtOnce` runs is done before anything can wait for it.
             patch("asyncio.wait_for", lambda future, *_, **__: future),
+            # The SDK describes each frame of the stack, and under pytest there are many.
+            patch("pulumi.runtime.resource._get_stack_trace", source_pb2.StackTrace),
         ):
             _on_loop(self._up(program))
 

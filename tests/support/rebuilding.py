@@ -2,10 +2,12 @@
 
 import json
 from contextlib import contextmanager
+from functools import partial
 
 from tests.histories import objects
 from tests.histories.site import PIHOLE_URL
 from tests.support.controllers import PORTS, stack_with_traefik
+from tests.support.first_runs import share_first_run
 
 NEW_CLUSTER = "99999999-2222-3333-4444-555555555555"
 IP = "192.168.0.9"
@@ -76,6 +78,10 @@ class Lab:
 
     def up(self, *flags, **settings):
         """Deploy, and return the result with the report."""
+        deploy = partial(self._deploy, *flags, **settings)
+        return share_first_run(self.site, (flags, self.settings | settings), deploy)
+
+    def _deploy(self, *flags, **settings):
         report = self.site.folder / "report.json"
         result = self.pic("up", "--yes", "--report", str(report), *flags, **settings)
         return result.with_report(json.loads(report.read_text() or "{}"))
