@@ -1,6 +1,6 @@
 ##@ Long searches for faults
 
-.PHONY: histories histories-engine kills sequences chaos fuzz
+.PHONY: histories histories-engine kills sequences chaos fuzz mutants
 
 histories: setup ## Searches random histories for a broken promise; HISTORIES=300 SEED=1
 	@$(PY) -m tests.histories --count $(or $(HISTORIES),300) --seed $(SEED) --workers $(WORKERS) $(ARGS)
@@ -22,3 +22,7 @@ chaos: setup toolchain ## Runs the watcher among failures; CHAOS_SECONDS=120 CHA
 
 fuzz: setup ## Plans 20,000 mutated manifests; SEED=1 ARGS="--corpus FOLDER"
 	@$(PY) -m dev.checks.fuzz --seed $(SEED) $(ARGS)
+
+mutants: setup ## Plants 200 faults, and names those that the tests miss; SEED=1 FOLDER=pic/planning/guard
+	@$(PY) -m dev.mutants --seed $(SEED) $(if $(FOLDER),--folder $(FOLDER)) \
+	  --part=all --snapshot-disable-unused -m "not ($(HEAVY))" $(IGNORE_HEAVY) $(ARGS)
