@@ -9,18 +9,15 @@ from pic.backend import checkpoint
 from tests.engine.deployments import RELEASES, World, restore
 from tests.engine.records import MANUAL
 from tests.support.json_keys import keys
+from tests.support.released import NEWEST_RELEASE
 from tests.support.weekly import weekly
 
 DEPLOYMENTS = sorted(path.parent for path in RELEASES.glob("*/*/state.json"))
 # After two runs the state is today's, so only the oldest marks of each target matter to a destroy.
 DESTROYED = ("r4dd666e-pangolin", "r3025fc0-pangolin-api")
 # Each change is tested against the oldest and the newest release, with each target.
-BETWEEN = (
-    *("r3025fc0-pangolin", "r5202fa0c", "re820930e", "r514e0de6", "r30c9d64d", "r932fe3fa"),
-    *("r1d7b27cb-pangolin-api", "re8461b72"),
-)
 CASES = [
-    weekly(it) if it.name.startswith(BETWEEN) and it.name not in DESTROYED else it
+    it if it.name in DESTROYED or it.parent.name == NEWEST_RELEASE else weekly(it)
     for it in DEPLOYMENTS
 ]
 
