@@ -304,6 +304,7 @@ def ingresses(draw: st.DrawFn) -> Object:
     return body
 
 
+@pytest.mark.weekly
 def test_the_policy_refuses_the_fuzzed_ingresses_that_pic_refuses(gate: Gate) -> None:
     found: list[str] = []
     verdicts = {"refused": 0, "accepted": 0}

@@ -20,6 +20,7 @@ def upgrade(request, control_plane, namespace):
     helm("uninstall", namespace, "--ignore-not-found", *place, program=request.param)
 
 
+@pytest.mark.weekly
 def test_a_watcher_that_was_rolled_can_be_recreated(upgrade, control_plane, namespace):
     upgrade({"mode": "watch"})
 
@@ -29,6 +30,7 @@ def test_a_watcher_that_was_rolled_can_be_recreated(upgrade, control_plane, name
     assert api_of(control_plane).request("GET", path)["spec"]["strategy"] == {"type": "Recreate"}
 
 
+@pytest.mark.weekly
 def test_a_new_image_replaces_the_job_of_the_setup(upgrade, control_plane, namespace):
     settings = {"piholeUrl": "http://pi.hole"}
     values = {"mode": "cronjob", "settings": settings, "state": {"url": "s3://states"}}

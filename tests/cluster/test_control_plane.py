@@ -149,6 +149,7 @@ def test_an_object_is_deleted_after_the_ingress_that_owns_it(
     await_deletion(control_plane, namespace)
 
 
+@pytest.mark.weekly
 def test_a_foreground_deletion_also_deletes_owned_objects(
     control_plane: ControlPlane, namespace: str
 ) -> None:
@@ -162,6 +163,7 @@ def test_a_foreground_deletion_also_deletes_owned_objects(
     await_deletion(control_plane, namespace)
 
 
+@pytest.mark.weekly
 def test_objects_of_kinds_installed_later_are_garbage_collected(
     older_control_plane: ControlPlane,
 ) -> None:
@@ -175,6 +177,7 @@ def test_objects_of_kinds_installed_later_are_garbage_collected(
     await_deletion(older_control_plane, "default")
 
 
+@pytest.mark.weekly
 def test_a_killed_api_server_restarts_with_its_data(
     older_control_plane: ControlPlane,
 ) -> None:
@@ -207,6 +210,7 @@ def test_two_control_planes_are_independent(
     )
 
 
+@pytest.mark.weekly
 def test_a_foreground_deletion_ends_without_a_controller_manager() -> None:
     binaries = replace(resolve_controlplane(), controller_manager=None)
     with ControlPlane(crds=None, binaries=binaries) as plane:
@@ -241,6 +245,7 @@ with ControlPlane(crds=None) as plane:
 """
 
 
+@pytest.mark.weekly
 @pytest.mark.linux
 def test_nothing_outlives_a_killed_process(tmp_path: Path) -> None:
     with subprocess.Popen(
@@ -282,6 +287,7 @@ def test_the_directory_of_a_running_owner_is_not_removed(tmp_path: Path) -> None
     second.remove()
 
 
+@pytest.mark.weekly
 def test_the_foreground_cluster_prints_how_to_use_it_and_ends_quietly(tmp_path: Path) -> None:
     record = tmp_path / "kubeconfig"
     module = [sys.executable, "-m", "dev.controlplane"]

@@ -48,6 +48,7 @@ def plane(control_plane, namespace):
     control_plane.kubectl("delete", "ingressclass", "first", "second")
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("way", ["--server-side=false", "--server-side"])
 def test_each_creation_and_update_ends_with_the_reviewed_class(plane, namespace, tmp_path, way):
     settings, environment = Settings(), {"KUBECONFIG": str(plane.kubeconfig)}

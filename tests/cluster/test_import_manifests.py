@@ -13,7 +13,6 @@ from pic.report.import_report import MANAGER
 from tests.histories import organisations
 from tests.support.admin_api import api_of
 from tests.support.homelab import LAST_APPLIED, commands
-from tests.support.weekly import weekly
 
 KINDS = {"Namespace", "Service", "Ingress", "HTTPRoute", "Gateway"}
 # The API server sets these itself.
@@ -93,7 +92,8 @@ def refusal(api, application):
     return None
 
 
-@pytest.mark.parametrize("numbers", [range(70), weekly(range(70, 200))], ids=["first", "others"])
+@pytest.mark.weekly
+@pytest.mark.parametrize("numbers", [range(70), range(70, 200)], ids=["first", "others"])
 def test_the_api_server_accepts_every_manifest_of_the_random_organisations(api, tmp_path, numbers):
     applications = sorted({it for at in numbers for it in printed(tmp_path / str(at), at)})
     bodies = [yaml.safe_load(it.text) for it in applications]

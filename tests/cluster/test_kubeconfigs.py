@@ -194,6 +194,7 @@ def watched(transport):
         stream.close()
 
 
+@pytest.mark.weekly
 @pytest.mark.filterwarnings("ignore::urllib3.exceptions.InsecureRequestWarning")
 @pytest.mark.parametrize("name", CASES)
 def test_kubectl_and_pic_are_the_same_user_or_both_refuse(

@@ -111,6 +111,7 @@ SAME: Mapping[str, Mapping[str, str]] = {
 }
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("case", SAME)
 def test_pic_reads_what_kubectl_applies(
     control_plane: ControlPlane, namespace: str, tmp_path: Path, case: str
@@ -139,6 +140,7 @@ HIDING: Mapping[str, Mapping[str, str]] = {
 }
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("case", HIDING)
 def test_pic_refuses_files_of_which_kubectl_applies_another_part(
     control_plane: ControlPlane, namespace: str, tmp_path: Path, case: str

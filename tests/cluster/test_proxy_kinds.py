@@ -40,6 +40,7 @@ def read(plane, config=CONFIG):
     return snapshot, [it.message for it in notices if it.reason in reasons]
 
 
+@pytest.mark.weekly
 def test_only_a_kind_that_the_cluster_has_needs_its_permission(plane):
     assert read(plane)[1] == []
 
@@ -65,6 +66,7 @@ def test_only_a_kind_that_the_cluster_has_needs_its_permission(plane):
     assert (len(snapshot.gateways), len(snapshot.ingress_routes)) == (1, 2)
 
 
+@pytest.mark.weekly
 def test_the_usual_role_shows_that_a_middleware_is_harmless_and_without_it_that_is_unclear(plane):
     config = stack_config.build("prod", parse({"tunnelNamespace": "apps"}, {})[0])
     plane.install_proxy_kinds("traefik.io")

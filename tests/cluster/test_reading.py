@@ -167,6 +167,7 @@ def bare_control_plane() -> Iterator[ControlPlane]:
         yield plane
 
 
+@pytest.mark.weekly
 def test_the_error_about_a_missing_crd_says_what_to_install(
     bare_control_plane: ControlPlane,
 ) -> None:

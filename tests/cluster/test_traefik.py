@@ -55,6 +55,7 @@ def test_random_setups_break_no_check(stage):
     assert all(total.applied[check] >= 4 for check in Check), total.applied
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("case", LISTS)
 def test_a_list_that_traefik_applies_refuses_the_host(stage, case):
     setup = Setup(LISTS[case], ways=("controllers", "gateways"), serves_nginx=True)

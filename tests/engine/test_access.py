@@ -109,6 +109,7 @@ CHANGED = {
 }
 
 
+@pytest.mark.weekly
 def test_no_moment_of_a_life_with_access_as_code_is_open(public: PublicStage) -> None:
     public.pangolin.store.resource("home", name="By hand", fullDomain="hand.example.com")
     witness = Witness(public.pangolin, tuple(map(public.stage.host, MADE)))

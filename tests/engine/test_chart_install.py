@@ -69,6 +69,7 @@ def ways_to_approve(watcher):
     return set(re.findall(r"pic ((?:up|acknowledge)[\w -]*) [0-9a-f]{16}", watcher.stdout.read()))
 
 
+@pytest.mark.weekly
 def test_a_key_leads_to_a_host_and_a_kubeconfig_approves(stage, server, values, tmp_path):
     host = stage.host("www")
     stage.ingress("web", "www", annotations=SSO)

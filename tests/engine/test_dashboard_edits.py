@@ -22,7 +22,6 @@ from tests.support.field_edits import (
     make_edits,
     set_row,
 )
-from tests.support.weekly import weekly
 
 # The cluster has no Gateway API.
 WORDS = [word for word, case in EDITS.items() if not case.modifier]
@@ -72,7 +71,8 @@ def count_readings(pangolin):
     return sum(bool(re.search(r"GET .*resource/\d+$", str(entry))) for entry in pangolin.log)
 
 
-@pytest.mark.parametrize("state", ["readable", weekly("unreadable")])
+@pytest.mark.weekly
+@pytest.mark.parametrize("state", ["readable", "unreadable"])
 def test_the_edit_of_each_field_is_repaired_or_held(public, tmp_path, state):
     stage = public.stage
     stage.settings(readSecrets=True, portPolicy={stage.name: PORT_POLICY})
@@ -89,6 +89,7 @@ def test_the_edit_of_each_field_is_repaired_or_held(public, tmp_path, state):
     assert judge_edits() == list_right_outcomes(WORDS)
 
 
+@pytest.mark.weekly
 def test_a_protection_that_arrives_after_the_plan_survives_and_is_then_held(public):
     stage, pangolin = public.stage, public.pangolin
     edits = {
@@ -128,6 +129,7 @@ def test_a_protection_that_arrives_after_the_plan_survives_and_is_then_held(publ
     assert {word: public.reach(word, "/a") for word in edits} == protected
 
 
+@pytest.mark.weekly
 def test_drift_finds_a_removed_login_that_a_refresh_has_stored(public):
     stage = public.stage
     stage.ingress("www", "www", annotations={PREFIX + "sso": "true"})
@@ -142,7 +144,8 @@ def test_drift_finds_a_removed_login_that_a_refresh_has_stored(public):
     assert stage.drift() == []
 
 
-@pytest.mark.parametrize("way", ["component", weekly("package"), weekly("automation")])
+@pytest.mark.weekly
+@pytest.mark.parametrize("way", ["component", "package", "automation"])
 def test_a_users_program_that_refreshes_repairs_an_edit_that_no_list_shows(plane, tools, way):
     with open_project(plane, tools, ("pangolin-api",)) as project:
         if way == "package":

@@ -40,6 +40,7 @@ def processes(tmp_path: Path) -> list[str]:
     return [line for line in map(os.fsdecode, read_command_lines()) if str(tmp_path) in line]
 
 
+@pytest.mark.weekly
 def test_the_demo_proves_its_claims_and_leaves_nothing(tmp_path: Path) -> None:
     # The project, its state and the kubeconfig are below this folder.
     folder = tmp_path / "with space"

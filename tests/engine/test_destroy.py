@@ -58,6 +58,7 @@ def test_a_pihole_that_refuses_keeps_the_register_until_it_is_given_up(registry:
     assert registry.ours == registry.lines("www")
 
 
+@pytest.mark.weekly
 def test_a_pangolin_that_refuses_keeps_the_register_until_it_is_given_up(
     plane: ControlPlane, tools: Toolchain
 ) -> None:

@@ -135,6 +135,7 @@ def test_a_lock_of_another_host_is_respected(stage: Stage) -> None:
     assert [file.name for file in stage.locks.iterdir()] == ["one.json"]
 
 
+@pytest.mark.weekly
 def test_a_failed_resource_is_reported_with_its_class_and_the_others_are_deployed(
     stage: Stage,
 ) -> None:
@@ -173,6 +174,7 @@ def test_a_failed_resource_is_reported_with_its_class_and_the_others_are_deploye
     assert set(stage.identities()) == {stage.host("www"), stage.host("bad")}
 
 
+@pytest.mark.weekly
 def test_an_unreachable_system_has_its_own_exit_code(stage: Stage) -> None:
     stage.ingress("web", "www")
 

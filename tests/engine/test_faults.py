@@ -135,6 +135,7 @@ def test_no_snapshot_is_taken_if_any_read_fails(stage: Stage, fault: str) -> Non
             assert mentions(raised.value, *facts(stage, proxy, fault, end))
 
 
+@pytest.mark.weekly
 def test_a_read_that_keeps_failing_changes_nothing_and_one_that_fails_once_stops_nothing(
     stage: Stage,
 ) -> None:
@@ -157,6 +158,7 @@ def test_a_read_that_keeps_failing_changes_nothing_and_one_that_fails_once_stops
     assert (len(rule.affected), hosts(stage)) == (len(READS), wanted)
 
 
+@pytest.mark.weekly
 def test_a_failed_write_affects_no_other_host(stage: Stage) -> None:
     wanted = deploy_and_change(stage, *WRITE_FAULTS)
     before = stage.identities()

@@ -60,6 +60,7 @@ def test_an_update_deploys_the_rest_and_fails_also_if_it_deletes(public):
     assert stage.up(**RUN_PROGRAM).code == 0
 
 
+@pytest.mark.weekly
 def test_an_update_reads_again_only_the_hosts_that_its_preview_has_named(public):
     public.pangolin.log.clear()
     assert (run_with_preview(public)[0], count_readings(public.pangolin)) == (0, 3)
@@ -75,6 +76,7 @@ def open_path(public, word, path):
     policy.flags["applyRules"] = True
 
 
+@pytest.mark.weekly
 def test_a_finding_is_said_once_in_each_phase_and_is_accepted_by_pulumi_up_and_by_pic_up(public):
     stage = public.stage
     stage.ingress("shop", "shop", annotations={PREFIX + "sso-role": "Ops"})
@@ -94,6 +96,7 @@ def test_a_finding_is_said_once_in_each_phase_and_is_accepted_by_pulumi_up_and_b
     assert (len(public.pangolin.writes), public.reach("wiki", "/hook/x")) == (writes, "open")
 
 
+@pytest.mark.weekly
 def test_a_finding_that_is_accepted_through_the_watcher_raises_no_alarm(public):
     stage, alarms = public.stage, 'pic_protection_alarms{risk="not-in-force"}'
     open_path(public, "wiki", "/hook/*")

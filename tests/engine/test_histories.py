@@ -21,15 +21,15 @@ from tests.histories.steps import (
     Up,
 )
 from tests.histories.world import World
-from tests.support.weekly import weekly
 
 LONG = int(os.environ.get("PIC_HISTORIES", "0"))
 FIRST = int(os.environ.get("PIC_SEED", "1"))
 STEPS = engine_histories.STEPS if LONG else 8
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + (LONG or 1)))
-@pytest.mark.parametrize("way", [it if it == "pic up" else weekly(it) for it in WAYS])
+@pytest.mark.parametrize("way", WAYS)
 def test_a_history_breaks_no_invariant(plane, tools, way, seed):
     assert way in engine_histories.WAYS
     history = engine_histories.make_history(way, seed, STEPS)
@@ -43,12 +43,13 @@ def test_a_history_breaks_no_invariant(plane, tools, way, seed):
         assert not engine_histories.has_deployed(simulated), replaying.account(world)
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize(
     ("way", "then"),
     [
         pytest.param("pic up", [Lose("state"), Up()], id="pic up without state"),
-        weekly("pulumi up", [Up(), Up(full=True)], id="pulumi up with state"),
-        weekly("component", [Lose("state"), Up()], id="component without state"),
+        pytest.param("pulumi up", [Up(), Up(full=True)], id="pulumi up with state"),
+        pytest.param("component", [Lose("state"), Up()], id="component without state"),
     ],
 )
 def test_a_block_from_the_dashboard_stays(plane, tools, way, then):
@@ -58,7 +59,8 @@ def test_a_block_from_the_dashboard_stays(plane, tools, way, then):
     assert not world.violations, replaying.account(world)
 
 
-@pytest.mark.parametrize("way", ["pulumi up", weekly("component")])
+@pytest.mark.weekly
+@pytest.mark.parametrize("way", ["pulumi up", "component"])
 def test_a_take_over_and_a_renamed_host_wait_for_their_approvals(plane, tools, way):
     history = [Apply("red/c"), Apply("red/a"), Up(), Edit("a", "password", value=True)]
     history += [RenameHost("red/a", "d"), Create("b", targets=("/hook 172.16.0.9:80",))]
@@ -71,7 +73,8 @@ def test_a_take_over_and_a_renamed_host_wait_for_their_approvals(plane, tools, w
     assert world.counts["held weakened"] == 2, replaying.account(world)
 
 
-@pytest.mark.parametrize("way", ["pulumi up", weekly("component"), weekly("watcher")])
+@pytest.mark.weekly
+@pytest.mark.parametrize("way", ["pulumi up", "component", "watcher"])
 def test_a_host_with_additions_is_closed_and_opens_again_also_after_a_kill(plane, tools, way):
     additions = [Edit("a", it, value=True) for it in ("password", "link", "header")]
     with open_site(way, plane, tools) as site:

@@ -2,10 +2,13 @@
 
 import json
 
+import pytest
+
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.stage import Stage
 
 
+@pytest.mark.weekly
 def test_the_history_says_who_exposed_changed_and_removed_a_host(stage: Stage) -> None:
     stage.ingress("web", "www")
     stage.ingress("old", "old")

@@ -1,5 +1,7 @@
 """Tests that a host whose sources cannot be resolved stays unchanged, with a warning."""
 
+import pytest
+
 from tests.engine.stage import Stage
 from tests.support.facts import mention_each
 
@@ -8,6 +10,7 @@ SSO, BLOCK, TUNNEL = (
 )
 
 
+@pytest.mark.weekly
 def test_a_held_host_stays_unchanged_but_gets_a_new_protection_at_once(stage: Stage) -> None:
     bare = stage.add_namespace()
     stage.ingress("tunnel", "tunnel")

@@ -59,6 +59,7 @@ def test_ctrl_c_prints_no_traceback_and_the_next_run_finishes(public):
     assert "^C received" in printed
 
 
+@pytest.mark.weekly
 def test_an_interrupted_program_ends_by_itself(public):
     # After Ctrl-C, the engine does not say how the program has ended. Here it does, and nothing
     # kills a program that hangs.
@@ -80,6 +81,7 @@ def test_an_interrupted_program_with_a_component_ends_by_itself(plane, tools):
     assert f"exit code: {INTERRUPTED}" in printed
 
 
+@pytest.mark.weekly
 def test_a_rejected_key_is_explained_once_and_gets_no_other_advice(public):
     stage = public.stage
     stage.ingress("web", *WORDS[:3], annotations=SSO)

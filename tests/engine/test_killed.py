@@ -67,6 +67,7 @@ class World:
         self.apply(f"web-{self.count}")
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize(("fixture", "kills"), RUNS.items())
 def test_one_run_repairs_what_a_killed_run_leaves(
     fixture: str, kills: int, request: pytest.FixtureRequest, tmp_path: Path

@@ -115,6 +115,7 @@ def access(stage: Stage, tmp_path: Path, nowhere: str) -> Access:
     return access
 
 
+@pytest.mark.weekly
 def test_a_switch_of_the_current_context_leads_no_run_elsewhere(access: Access) -> None:
     stage = access.stage
     stage.ingress("web", "www", "old")
@@ -165,6 +166,7 @@ def test_the_context_that_a_plain_up_left_in_the_state_leads_nowhere_else(
     assert (live["metadata"]["uid"], live["spec"].get("enabled", True)) == (before, True)
 
 
+@pytest.mark.weekly
 def test_the_engine_reads_the_files_of_a_service_account(access: Access, tmp_path: Path) -> None:
     stage, content = access.stage, access.content()
     cluster = content["clusters"][0]["cluster"]
@@ -186,6 +188,7 @@ def test_the_engine_reads_the_files_of_a_service_account(access: Access, tmp_pat
     assert (answer.code, len(stage.objects())) == (0, 1), answer
 
 
+@pytest.mark.weekly
 def test_a_kubeconfig_that_does_not_parse_is_not_quoted(access: Access) -> None:
     access.config.write_text(f"users:\n- name: u\n  user: {{token: {TOKEN}: x}}\n")
 

@@ -1,6 +1,12 @@
 """Tests what `pulumi up` does when Ingresses are created, changed and deleted."""
 
+import base64
+import shutil
 from dataclasses import replace
+from pathlib import Path
+
+import pytest
+import yaml
 
 from pic.model.names import make_object_name
 from tests.engine.answers import succeeded
@@ -9,13 +15,36 @@ from tests.engine.stage import Object, Stage
 from tests.support.facts import mention_each
 
 
-def test_an_ingress_becomes_an_object_whose_fields_pic_owns(stage: Stage) -> None:
+def test_an_ingress_becomes_an_object_and_the_state_fits_any_kubeconfig(
+    stage: Stage, tmp_path: Path
+) -> None:
     uid = stage.ingress("web", "www")["metadata"]["uid"]
+    first, second = (shutil.copy(stage.plane.kubeconfig, tmp_path / it) for it in ("one", "two"))
 
-    answer = stage.up()
+    answer = stage.up(KUBECONFIG=str(first))
 
+    assert answer == succeeded(("create", "cluster"), ("create", stage.host("www")))
+    check_object_and_its_manager(stage, uid)
+    before = (stage.objects(), stage.remembered)
+    assert stage.up(KUBECONFIG=str(second)) == succeeded()
+    assert stage.pulumi("refresh", "--yes", "--skip-preview", "--run-program") == succeeded()
+    assert (stage.objects(), stage.remembered) == before
+    check_state_has_no_path_or_credential(stage, first, second)
+
+
+def check_state_has_no_path_or_credential(stage: Stage, *kubeconfigs: Path) -> None:
+    config = yaml.safe_load(kubeconfigs[0].read_text())
+    authority = config["clusters"][0]["cluster"]["certificate-authority-data"]
+    secrets = (
+        *(*map(str, kubeconfigs), config["users"][0]["user"]["token"], stage.plane.server),
+        *(authority, base64.b64decode(authority).decode().splitlines()[1]),
+    )
+    files = [path for path in stage.workspace.state.rglob("*") if path.is_file()]
+    assert {secret for secret in secrets for path in files if secret in path.read_text()} == set()
+
+
+def check_object_and_its_manager(stage: Stage, uid: str) -> None:
     name, host = stage.name, stage.host("www")
-    assert answer == succeeded(("create", "cluster"), ("create", host))
     live = stage.object("www")
     managed = live["metadata"].pop("managedFields")
     for ephemeral in ("creationTimestamp", "resourceVersion", "uid"):
@@ -161,6 +190,7 @@ def owners(live: Object) -> list[str]:
     return [owner["uid"] for owner in live["metadata"]["ownerReferences"]]
 
 
+@pytest.mark.weekly
 def test_a_second_run_does_nothing_with_the_older_crd(other_stage: Stage) -> None:
     stage = other_stage
     stage.ingress("web", "www", "shop", paths=["/", "/api"])

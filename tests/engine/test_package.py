@@ -74,6 +74,7 @@ def test_a_python_program_changes_to_the_package_and_back_without_a_step(project
         assert project.stage.identities() == before
 
 
+@pytest.mark.weekly
 def test_a_wrong_argument_fails_with_a_plain_message_and_deletes_no_host(project):
     project.write(two())
     assert project.up().code == 0

@@ -40,6 +40,7 @@ def requests(public: PublicStage) -> list[str]:
     return [str(entry).partition("?")[0] for entry in public.pangolin.log]
 
 
+@pytest.mark.weekly
 def test_a_run_sends_few_requests(public: PublicStage) -> None:
     stage = public.stage
     stage.ingress("web", "www")
@@ -90,6 +91,7 @@ def test_a_run_sends_few_requests(public: PublicStage) -> None:
     assert requests(public) == check
 
 
+@pytest.mark.weekly
 def test_the_next_run_finishes_a_repair_that_was_killed(public: PublicStage) -> None:
     stage = public.stage
     # The list of Pangolin does not show a block.
@@ -108,6 +110,7 @@ def test_the_next_run_finishes_a_repair_that_was_killed(public: PublicStage) -> 
     assert (run.code, public.reach("www")) == (0, "blocked"), run
 
 
+@pytest.mark.weekly
 def test_a_deployment_goes_through_a_proxy_that_is_the_only_route(plane, tools) -> None:
     with behind_proxy() as route, public_stage(plane, tools, route.pangolin) as public:
         stage = public.stage

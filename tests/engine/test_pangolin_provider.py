@@ -43,6 +43,7 @@ def deploy(publisher: Publisher, change: Sequence[Wanted], **ids: str) -> None:
     assert {host: publisher.server.reach(host) for host in publisher.ids()} == expected
 
 
+@pytest.mark.weekly
 def test_the_life_of_many_hosts_has_no_moment_that_is_open_or_lost(publisher: Publisher) -> None:
     server, kept, moved, opened = publisher.server, HOSTS[:2], HOSTS[2::2], HOSTS[3::2]
     imported = Caller(server).create("app-0")

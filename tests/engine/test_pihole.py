@@ -196,6 +196,7 @@ def test_without_markers_only_our_records_are_changed_and_deleted(
         assert sorted(pihole.lines) == sorted((*manual, *registry.lines("www", ip=OTHER_IP)))
 
 
+@pytest.mark.weekly
 def test_a_refresh_that_reaches_pihole_writes_nothing_that_pic_has_not_read(registry):
     stage, pihole = registry.stage, registry.pihole
     registry.register("web", "app", "www")

@@ -57,6 +57,7 @@ def test_the_watcher_stays_small_and_runs_only_if_a_record_or_an_annotation_diff
         assert watcher.terminate() == 0
 
 
+@pytest.mark.weekly
 def test_a_slow_login_causes_no_error_and_leaves_no_session(plane, tools):
     def is_published(word):
         status = stage.pic("status", "--watcher", stage.name)

@@ -69,6 +69,7 @@ def test_on_macos_a_watcher_takes_over_from_a_plain_pulumi_up_and_stops(mac: Sta
     assert mac.cluster.api.has(lease)
 
 
+@pytest.mark.weekly
 def test_on_macos_no_process_outlives_a_killed_watcher(mac: Stage, macos: System) -> None:
     mac.ingress("web", *(f"h{number}" for number in range(100)))
     # The supervisor of the tests is that of Linux. Its shell stays, so that it ends nothing.

@@ -56,6 +56,7 @@ def test_the_proxy_refuses_to_create_an_existing_object_as_the_api_server_does(
     assert apply(proxy, path, f"{CREATING}&dryRun=All", body)[0] == 200
 
 
+@pytest.mark.weekly
 def test_pic_creates_only_what_is_missing_and_overwrites_nothing_that_it_cannot_see(
     strict_stage: Stage, proxy: Proxy
 ) -> None:

@@ -4,6 +4,8 @@ import os
 import pty
 import subprocess
 
+import pytest
+
 from tests.engine.stage import SECONDS
 
 
@@ -25,6 +27,7 @@ def up_at_terminal(stage, typed):
         return result.returncode, terminal.read(2**16).decode()
 
 
+@pytest.mark.weekly
 def test_the_question_shows_a_removal_and_a_hold_that_follow_from_the_state(stage):
     stage.settings(ownerReferences=False)
     stage.ingress("web", "www")

@@ -1,13 +1,8 @@
 """Tests how runs recover from a lost state and from a killed run."""
 
-import base64
 import os
-import shutil
 import signal
 from dataclasses import replace
-from pathlib import Path
-
-import yaml
 
 from tests.engine.answers import succeeded
 from tests.engine.stage import Stage
@@ -62,27 +57,3 @@ def test_the_next_run_repairs_what_a_killed_run_leaves(stage: Stage) -> None:
     after = stage.identities()
     assert set(after) == wanted
     assert {host: after[host] for host in live} == before
-
-
-def test_the_state_has_no_path_and_no_credential_so_another_kubeconfig_changes_nothing(
-    stage: Stage, tmp_path: Path
-) -> None:
-    stage.ingress("web", "www")
-    first, second = tmp_path / "first", tmp_path / "second"
-    for path in (first, second):
-        shutil.copy(stage.plane.kubeconfig, path)
-    config = yaml.safe_load(first.read_text())
-    authority = config["clusters"][0]["cluster"]["certificate-authority-data"]
-
-    assert stage.up(KUBECONFIG=str(first)).code == 0
-    before = (stage.objects(), stage.remembered)
-    assert stage.up(KUBECONFIG=str(second)) == succeeded()
-    assert stage.pulumi("refresh", "--yes", "--skip-preview", "--run-program") == succeeded()
-    assert (stage.objects(), stage.remembered) == before
-
-    secrets = (
-        *(str(first), str(second), config["users"][0]["user"]["token"], stage.plane.server),
-        *(authority, base64.b64decode(authority).decode().splitlines()[1]),
-    )
-    files = [path for path in stage.workspace.state.rglob("*") if path.is_file()]
-    assert {secret for secret in secrets for path in files if secret in path.read_text()} == set()

@@ -8,7 +8,6 @@ from dev.controlplane.faults import Answer, forward
 from dev.pangolin_api import Pangolin
 from tests.engine.published import SITE, PublicStage
 from tests.engine.stage import open_stage
-from tests.support.weekly import weekly
 
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
 RUN_PROGRAM = {"PULUMI_RUN_PROGRAM": "true"}
@@ -49,7 +48,8 @@ def assert_that_the_entry_returns(public):
     assert (stage.pic("up").code, public.reach("wiki")) == (8, "login")
 
 
-@pytest.mark.parametrize("way", ["pic up", weekly("pulumi up")])
+@pytest.mark.weekly
+@pytest.mark.parametrize("way", ["pic up", "pulumi up"])
 def test_a_failed_write_after_the_deletion_of_the_register(public, proxy, way):
     public.lose_register()
 
@@ -65,6 +65,7 @@ def test_a_failed_write_after_the_deletion_of_the_register(public, proxy, way):
     assert_that_the_entry_returns(public)
 
 
+@pytest.mark.weekly
 def test_a_pulumi_up_without_a_preview_in_another_cluster(public, other_plane):
     elsewhere = {"KUBECONFIG": str(other_plane.kubeconfig), "PULUMI_RUN_PROGRAM": "false"}
 

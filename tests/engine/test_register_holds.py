@@ -1,5 +1,7 @@
 """Tests that pic remembers who has a host after Kubernetes has deleted its object."""
 
+import pytest
+
 from tests.engine.stage import Stage
 
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
@@ -11,6 +13,7 @@ def logins(stage: Stage, namespace: str = "") -> dict[str, bool]:
     return {it["subdomain"]: it["sso"] for it in configs}
 
 
+@pytest.mark.weekly
 def test_a_host_keeps_its_namespace_and_its_login_until_an_acknowledgement(
     stage: Stage,
 ) -> None:

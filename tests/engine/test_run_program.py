@@ -1,5 +1,7 @@
 """With PULUMI_RUN_PROGRAM, the engine refreshes during the program, and not before it."""
 
+import pytest
+
 from dev.pangolin_api import Pangolin
 from dev.pihole import PiHole
 from tests.engine.published import public_stage
@@ -10,6 +12,7 @@ RECORD = {"pihole.io/register": "true"}
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
 
 
+@pytest.mark.weekly
 def test_dashboard_edits_are_repaired_or_held_alike_with_and_without_the_variable(plane, tools):
     with Pangolin() as pangolin, PiHole() as pihole, public_stage(plane, tools, pangolin) as public:
         stage = public.stage

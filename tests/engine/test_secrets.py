@@ -167,6 +167,7 @@ def rotate(observer, round_name):
     return values
 
 
+@pytest.mark.weekly
 def test_no_value_of_a_credential_is_kept_or_shown_and_a_review_needs_none(plane, tools):
     with Pangolin() as pangolin, public_stage(plane, tools, pangolin) as public:
         stage, observer = public.stage, Observer(public.stage, {})

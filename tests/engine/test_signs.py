@@ -57,6 +57,7 @@ def expose_behind_middleware(stage):
     stage.settings(sources=["ingress", "httproute"], gateways=gateways, resyncPeriod="2s")
 
 
+@pytest.mark.weekly
 def test_a_path_closes_and_reopens_under_pic_up_and_under_the_watcher(public):
     def visit():
         return [public.reach(word, path) for word in ("wiki", "shop") for path in ("/", "/admin")]

@@ -79,6 +79,7 @@ def interrupt(scene: Scene, how: str) -> None:
         kill_run(stage, lambda: not pangolin.faults_left, "engine")
 
 
+@pytest.mark.weekly
 def test_the_next_run_finishes_it(scene: Scene) -> None:
     before = scene.made.entrance()
     interrupt(scene, "killed")
@@ -89,6 +90,7 @@ def test_the_next_run_finishes_it(scene: Scene) -> None:
     assert scene.made.row().name == HOST
 
 
+@pytest.mark.weekly
 def test_without_the_setting_it_is_not_finished(scene: Scene) -> None:
     before = scene.made.row(), scene.made.entrance()
     interrupt(scene, "refused")
@@ -100,6 +102,7 @@ def test_without_the_setting_it_is_not_finished(scene: Scene) -> None:
     assert "NoLongerOurs" not in run.err
 
 
+@pytest.mark.weekly
 def test_a_destroy_leaves_what_has_no_marker_yet(scene: Scene) -> None:
     before = scene.made.row(), scene.made.entrance()
     interrupt(scene, "refused")

@@ -3,6 +3,8 @@
 import json
 import sys
 
+import pytest
+
 from dev.controlplane.faults import Reset, forward
 from dev.controlplane.proxy import proxied
 from pic.engine.drive.automation import PARALLEL
@@ -126,6 +128,7 @@ def test_a_run_that_is_stopped_with_the_watcher_leaves_no_lock(stage: Stage) -> 
     assert (repair.code, sorted(stage.identities())) == (0, sorted(map(stage.host, words)))
 
 
+@pytest.mark.weekly
 def test_a_running_watcher_imports_nothing_from_its_installation(stage: Stage) -> None:
     prefix = "pangolin.ingress.k8s.io"
     stage.ingress("web", "www", annotations={f"{prefix}/sso": "true"})

@@ -86,7 +86,8 @@ def test_the_first_pull_request_is_green_before_any_secret_is_stored(
         assert (second.code, NO_KUBECONFIG in second.log) == (0, kind == "github")
 
 
-@pytest.mark.parametrize(("kind", "pic"), [("github", "from_git"), weekly("gitlab", "from_git")])
+@pytest.mark.weekly
+@pytest.mark.parametrize(("kind", "pic"), [("github", "from_git"), ("gitlab", "from_git")])
 def test_a_label_opens_the_reviewed_host_and_no_other(kind, pic, public, machine, source):
     stage, hosts = public.stage, ("wiki", "bank")
     wiki, _ = (stage.ingress(host, host, annotations={SSO: "true"}) for host in hosts)

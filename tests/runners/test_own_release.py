@@ -101,6 +101,7 @@ def expose(plane, address, **annotations):
     plane.kubectl("apply", "--filename=-", input=json.dumps(body))
 
 
+@pytest.mark.weekly
 def test_the_wheel_of_a_candidate_creates_updates_and_deletes_a_host_and_a_record(
     machine, tools, plane, pangolin, candidate
 ):

@@ -38,6 +38,7 @@ def with_old_python(machine):
         machine.variables["PATH"] = path
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("forge", RUNNERS)
 def test_an_earlier_schedule_works_or_stops_before_any_write(  # noqa: PLR0913, PLR0917 - five are fixtures
     forge, machine, source, released_pic, plane, pangolin
