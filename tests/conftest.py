@@ -28,6 +28,7 @@ pytest_plugins = [
     "tests.support.surroundings",
     "tests.support.finalizers",
     "tests.support.first_runs",
+    "tests.support.further_cases",
     "tests.support.parts",
     "tests.support.wording",
 ]
@@ -39,13 +40,9 @@ settings.register_profile(
 settings.load_profile("pic")
 
 HERE = Path(__file__).parent
-# Tests of these folders cover every branch of pic/. Tracing any others would only slow them down.
-MEASURED = ("unit", "scenarios", "program")
-# The slow tests of these files take the same paths many times, and tracing slows them down.
-REPETITIVE = ("test_pic_releases", "test_guard_ordinary_month", "test_widening")
 # The engine's tests take longest, so several workers begin with them. The short ones come last and
 # fill the time of the workers that end early.
-FIRST, LAST = ("engine", "toolchain"), MEASURED
+FIRST, LAST = ("engine", "toolchain"), ("unit", "scenarios", "program")
 # These folders need more than the time limit of pyproject.toml. A fixture there may build the
 # toolchain or boot a node, and a weekly search is one test.
 LONG_RUNNING = ("browser", "cluster", "engine", "installed", "node", "runners", "toolchain")
@@ -69,7 +66,7 @@ TOGETHER = {
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     for item in items:
-        if not _is_measured(item):
+        if _draws_examples(item):
             item.add_marker(pytest.mark.no_cover)
         if _folder(item) in LONG_RUNNING:
             item.add_marker(pytest.mark.timeout(LONG_LIMIT_SECONDS))
@@ -87,17 +84,20 @@ def pytest_configure() -> None:
 def pytest_collection_finish() -> None:
     # A lazy name would keep the stand-in of whichever test used it first.
     lazy_imports.resolve_names(preload.UNUSED)
-    # The watcher's tests collect garbage often, and would walk all collected tests each time.
     gc.freeze()
 
 
-def _is_measured(item: pytest.Item) -> bool:
-    """Say whether a test counts for the coverage; generated examples would make it random."""
-    if is_hypothesis_test(getattr(item, "obj", None)):
-        return False
-    if item.get_closest_marker("slow") and item.path.name.startswith(REPETITIVE):
-        return False
-    return _folder(item) in MEASURED
+@pytest.fixture(autouse=True, scope="module")
+def _freeze_survivors() -> Iterator[None]:
+    """Keep each collection of garbage from walking all tests, and all that they have left."""
+    yield
+    gc.collect()
+    gc.freeze()
+
+
+def _draws_examples(item: pytest.Item) -> bool:
+    """Say whether a test draws random examples, which would make the coverage a matter of luck."""
+    return is_hypothesis_test(getattr(item, "obj", None)) or bool(item.get_closest_marker("random"))
 
 
 def _folder(item: pytest.Item) -> str:

@@ -2,8 +2,6 @@ import base64
 import lzma
 import shutil
 
-import pytest
-
 from dev.harness.workspace import ROOT
 from tests.compare import differences, inputs, journeys, recorder, recording
 
@@ -82,7 +80,6 @@ def test_the_metrics_of_a_command_are_recorded(tmp_path, monkeypatch):
     assert "pic_hosts {'target': 'pangolin-api', 'state': 'declared'} 1" in samples
 
 
-@pytest.mark.weekly
 def test_a_key_of_a_body_that_the_server_tolerates_is_a_difference(tmp_path):
     changed = tmp_path / "changed"
     shutil.copytree(ROOT / "pic", changed / "pic")

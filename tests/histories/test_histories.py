@@ -20,23 +20,10 @@ WITNESSES = {
     "shared": 0,
 }
 SAMPLE = sorted({*range(20), *WITNESSES.values()})
-# The histories that `make test` runs.
-QUICK = (0, 6)
-# `make ci` runs the numbers below this one, among which each theme occurs.
-FIRST_WEEKLY = 11
+pytestmark = [pytest.mark.slow, pytest.mark.random]
 
 
-def choose_marks(number):
-    if number in QUICK:
-        return []
-    if number < FIRST_WEEKLY:
-        return [pytest.mark.slow]
-    return [pytest.mark.slow, pytest.mark.weekly]
-
-
-@pytest.mark.parametrize(
-    "number", [pytest.param(number, marks=choose_marks(number)) for number in SAMPLE]
-)
+@pytest.mark.parametrize("number", SAMPLE)
 def test_a_history_of_the_sample_breaks_no_invariant(number):
     tally = machine.run(SEED, number)
     shown = [f"# {kind}\n{replaying.as_text(it[0])}" for kind, it in tally.found.items()]
@@ -44,8 +31,6 @@ def test_a_history_of_the_sample_breaks_no_invariant(number):
     assert not shown, "\n".join([*shown, "For a trace: python -m tests.histories --replay FILE"])
 
 
-@pytest.mark.slow
-@pytest.mark.weekly
 @pytest.mark.parametrize("verdict", Verdict)
 def test_the_sample_notices_a_guard_that_lacks_a_verdict(verdict, monkeypatch):
     decide = _Guard.decide_approvals

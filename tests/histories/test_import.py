@@ -14,7 +14,6 @@ from dev.pangolin_api.visitors import Gate, Visitor
 from tests.histories import dashboard, doors, moves, organisations, routers
 from tests.histories.asks import rule
 from tests.histories.objects import PREFIX
-from tests.support.weekly import weekly
 
 COLUMNS = ("ssl", "stickySession", "headers", "postAuthPath", "skipToIdpId", "proxyProtocol")
 CHECK = ("hcMode", "hcPort", "hcInterval", "hcStatus", "hcTimeout", "hcMethod", "hcHeaders")
@@ -180,12 +179,14 @@ def search(folder, numbers):
     return counts
 
 
+@pytest.mark.random
 def test_a_few_organisations_move_as_the_import_says(tmp_path):
     assert search(tmp_path, range(3, 6))["equal"] >= 3
 
 
+@pytest.mark.random
 @pytest.mark.slow
-@pytest.mark.parametrize("first", [0, weekly(50), weekly(100), weekly(150)])
+@pytest.mark.parametrize("first", [0, 50, 100, 150])
 def test_many_organisations_move_as_the_import_says(tmp_path, first):
     counts = search(tmp_path, range(first, first + 50))
 

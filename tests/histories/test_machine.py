@@ -45,6 +45,7 @@ def histories():
     return [*(choosing.watched(random, it) for it in woven[:10]), *woven]
 
 
+@pytest.mark.random
 def test_a_thousand_histories_have_each_step_and_each_annotation(histories):
     kinds = {kind for history in histories for step in history for kind in step.kinds}
     page = (HERE.parents[1] / "docs" / "annotations.md").read_text()
@@ -55,6 +56,7 @@ def test_a_thousand_histories_have_each_step_and_each_annotation(histories):
     assert [it for it in annotations if kinds.isdisjoint((f"Apply {it}", f"Ports {it}"))] == []
 
 
+@pytest.mark.random
 def test_a_printed_history_can_be_read_again(histories):
     for history in histories[::10]:
         assert replaying.from_text(replaying.as_text(history)) == history
@@ -115,6 +117,7 @@ def test_a_run_that_only_claims_success_is_noticed(monkeypatch):
     assert [it.invariant for it in world.violations] == [11, 2]
 
 
+@pytest.mark.random
 def test_a_crash_of_the_referee_is_the_result_of_its_history(monkeypatch):
     monkeypatch.setattr(machine, "history", lambda *_, **__: [LOGIN, Create("a"), Up()])
     monkeypatch.delattr(dashboard, "create")

@@ -115,6 +115,7 @@ def test_the_referee_notices_an_outage_only_with_the_fault(name):
     replaying.check(history)
 
 
+@pytest.mark.random
 @pytest.mark.parametrize("number", range(PATH_HISTORIES))
 def test_a_history_of_paths_breaks_no_invariant(number):
     world = replaying.replay(machine.history_of_paths(1, number), repeats=True)

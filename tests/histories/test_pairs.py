@@ -8,6 +8,7 @@ from tests.histories.steps import Apply, Namespace, Secret
 SEED = 1
 
 
+@pytest.mark.random
 @pytest.mark.slow
 def test_the_offline_review_agrees_with_that_of_the_deployed_base():
     results = [search.run(SEED, number) for number in range(len(choosing.CHANGES))]

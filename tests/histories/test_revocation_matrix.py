@@ -217,9 +217,7 @@ def _list_digests(run):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "together", [False, pytest.param(True, marks=pytest.mark.weekly)], ids=["apart", "together"]
-)
+@pytest.mark.parametrize("together", [False, True], ids=["apart", "together"])
 @pytest.mark.parametrize("state", STATES.values(), ids=STATES)
 def test_what_an_edit_takes_away_is_gone_after_one_run(state, together):
     faults = {name: try_edit(state, edit, together=together) for name, edit in EDITS.items()}

@@ -328,6 +328,7 @@ def edit(random, stack, sources):
         getattr(stack, place)(rules=text(sources[place]))
 
 
+@pytest.mark.random
 @pytest.mark.parametrize(
     "seed", [pytest.param(it, marks=pytest.mark.slow if it else ()) for it in range(12)]
 )

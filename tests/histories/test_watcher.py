@@ -36,6 +36,7 @@ def test_the_watcher_comes_to_rest(name):
     replaying.check(HISTORIES[name])
 
 
+@pytest.mark.random
 @pytest.mark.parametrize("number", range(4))
 def test_a_history_of_the_sample_breaks_no_invariant(number):
     replaying.check(machine.history(1, number, watcher=True))

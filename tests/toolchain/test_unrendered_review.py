@@ -14,7 +14,6 @@ from tests.support.flux import kustomization, release
 from tests.support.helm import helm
 from tests.support.installed import required
 from tests.support.reviews import thing
-from tests.support.weekly import weekly
 
 SEED, REPOSITORIES, EDITS = 69, 4, 15
 SSO = f"{PREFIX}sso"
@@ -105,6 +104,7 @@ def write(repo, files, hosts_of):
     return hosts_of(repo.root / "deploy")
 
 
+@pytest.mark.random
 @pytest.mark.slow
 def test_no_changed_host_reads_as_no_changes(tmp_path, capsys, monkeypatch):
     luck = random.Random(SEED)  # noqa: S311 - it only chooses edits
@@ -209,8 +209,9 @@ def hosts_of_argo(folder):
     return ours(texts)
 
 
+@pytest.mark.random
 @pytest.mark.slow
-@pytest.mark.parametrize("command", [FIRST_COMMAND, *map(weekly, OTHER_COMMANDS)])
+@pytest.mark.parametrize("command", [FIRST_COMMAND, *OTHER_COMMANDS])
 def test_no_host_that_argo_cd_changes_reads_as_no_changes(tmp_path, capsys, monkeypatch, command):
     luck = random.Random(f"{SEED} {command}")  # noqa: S311 - it only chooses edits
     repo = Repository(tmp_path, capsys)

@@ -98,6 +98,7 @@ def change(chance, matches, priorities=(0,)):
     return (chance.sample(pool, chance.randrange(5)) for _ in range(2))
 
 
+@pytest.mark.random
 def test_plain_paths_are_compared_exactly():
     chance = random.Random(1)  # noqa: S311 - a seeded search
     for _ in range(200):
@@ -112,6 +113,7 @@ def test_plain_paths_are_compared_exactly():
         )
 
 
+@pytest.mark.random
 def test_no_gain_is_missed_among_expressions_conditions_and_priorities():
     chance = random.Random(2)  # noqa: S311 - a seeded search
     matches = [PathMatch(kind, path) for kind in list(MatchKind)[:3] for path in PATHS]

@@ -88,6 +88,7 @@ def test_a_list_that_is_only_widened_stays_as_it_is():
     assert intersect_rules(old, (), new_has_login=False) == old
 
 
+@pytest.mark.random
 def test_no_request_gets_further_than_with_either_list_and_a_second_run_changes_nothing():
     chance = random.Random(1)  # noqa: S311 - a seeded search
     for _ in range(400):
@@ -100,6 +101,7 @@ def test_no_request_gets_further_than_with_either_list_and_a_second_run_changes_
         assert intersect_rules(common, new, new_has_login=True) == common
 
 
+@pytest.mark.random
 def test_an_added_rule_admits_nobody_new_and_hides_no_exception():
     chance = random.Random(2)  # noqa: S311 - a seeded search
     starred = (parse_rule("deny path /api*"), parse_rule("pass path /api*"))

@@ -22,6 +22,7 @@ def make_lists(count):
         yield tuple(dict.fromkeys(map(parse_rule, lines)))
 
 
+@pytest.mark.random
 def test_added_rules_admit_nobody_new_and_leave_each_exception_in_force():
     extended = 0
     for written in make_lists(1500):

@@ -134,6 +134,7 @@ def draw_pair(random):
     return rules(*dict.fromkeys(old)), rules(*dict.fromkeys(new))
 
 
+@pytest.mark.random
 def test_no_list_counts_as_stricter_that_admits_a_further_request_under_either_reading():
     random = Random(2027)  # noqa: S311 - seeded lists
     wider_in_one_reading = proved_with_escape = 0

@@ -163,6 +163,7 @@ def draw_pair(random):
     return rules(*dict.fromkeys(old)), rules(*dict.fromkeys(new))
 
 
+@pytest.mark.random
 @pytest.mark.slow
 @pytest.mark.parametrize("host", [NO_LOGIN, LOGIN], ids=["no login", "login"])
 def test_no_list_passes_that_lets_a_request_further(host):

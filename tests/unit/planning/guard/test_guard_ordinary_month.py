@@ -15,7 +15,6 @@ def play(month, days):
     assert sum(approvals for _, approvals, *_ in days.values()) <= 5
 
 
-@pytest.mark.weekly
 def test_a_home_lab_behind_traefik(tmp_path):
     lab = HomeLab(Site(tmp_path))
     new = App("tools", "new", "traefik", filter="authelia", sibling="/api")
@@ -40,7 +39,6 @@ def test_a_home_lab_behind_traefik(tmp_path):
     play(lab, days)
 
 
-@pytest.mark.weekly
 def test_five_teams_with_a_gateway(tmp_path):
     teams = FiveTeams(Site(tmp_path))
     new = App("shop", "new", "HTTPRoute", filter="login")

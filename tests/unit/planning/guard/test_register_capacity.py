@@ -50,8 +50,9 @@ def addresses(seed):
 
 def noise(seed):
     """Return as many bytes of rules as an annotation takes, which no compression shortens."""
-    sources = (hashlib.shake_128(f"{seed} {at}".encode()) for at in range(100))
-    values = (base64.urlsafe_b64encode(it.digest(450)).decode() for it in sources)
+    # pic compares each pair of rules, so a few long ones are quicker than many short ones.
+    sources = (hashlib.shake_128(f"{seed} {at}".encode()) for at in range(5))
+    values = (base64.urlsafe_b64encode(it.digest(9000)).decode() for it in sources)
     return Access(rules=tuple(AccessRule("deny", "path", f"/{it}") for it in values))
 
 
@@ -108,12 +109,12 @@ def reread(written):
     return stored_form.read([body(data)])[OURS.stack]
 
 
-@pytest.mark.weekly
-def test_a_bucket_of_ten_thousand_hosts_with_a_hundred_rules_each_forgets_nothing() -> None:
-    # A sixteenth is 625; the fullest bucket has some more.
-    plan = planned([resource(it, "prod", addresses(it)) for it in hosts(700)])
+# A sixteenth of ten thousand hosts is 625; the fullest bucket has some more.
+@pytest.mark.parametrize("count", [40, 700])
+def test_a_bucket_of_many_hosts_with_a_hundred_rules_each_forgets_nothing(count) -> None:
+    plan = planned([resource(it, "prod", addresses(it)) for it in hosts(count)])
 
-    assert len(plan.resources) == 700
+    assert len(plan.resources) == count
     assert reread(plan.register) == plan.register
 
 

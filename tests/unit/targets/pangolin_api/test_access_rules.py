@@ -49,6 +49,7 @@ def parsed(line):
         return None
 
 
+@pytest.mark.random
 @pytest.mark.parametrize("match", VALUES)
 def test_each_rule_that_pangolin_accepts_can_be_written_and_is_equal(match):
     random = Random(match)  # noqa: S311 - seeded examples
@@ -63,6 +64,7 @@ def test_each_rule_that_pangolin_accepts_can_be_written_and_is_equal(match):
     assert [access.parse_rule(it.written) for it in rules] == rules
 
 
+@pytest.mark.random
 @pytest.mark.parametrize("match", ["PATH", "REGION"])
 def test_an_annotation_accepts_exactly_what_pangolin_does(match):
     random = Random(match)  # noqa: S311 - seeded examples

@@ -196,6 +196,7 @@ def answers(annotations, proxies):
     )
 
 
+@pytest.mark.random
 @pytest.mark.slow
 def test_what_a_snapshot_keeps_gives_the_same_answers():
     chance = random.Random(1)  # noqa: S311 - test data

@@ -22,6 +22,7 @@ def numbered(kinds: tuple[tuple[str, str, str], ...]) -> tuple[PangolinRule, ...
     return tuple(PangolinRule(at, *kind) for at, kind in enumerate(kinds, 1))
 
 
+@pytest.mark.random
 @pytest.mark.slow
 @pytest.mark.parametrize("before", [True, False])
 @pytest.mark.parametrize("after", [True, False])
@@ -47,6 +48,7 @@ def test_a_pass_that_opens_and_closes_at_once_takes_the_accepts_below_away_for_a
     assert sent == [delete, create, create]
 
 
+@pytest.mark.random
 @pytest.mark.slow
 def test_no_one_else_passes_if_pic_is_killed_among_rules_and_begins_again() -> None:
     dice, table = Random(16), bench()  # noqa: S311 - no secret
