@@ -53,6 +53,7 @@ def refusal(transport: Transport, resource: Resource) -> str | None:
     return None
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("schema", [SCHEMA_TARGETS, SCHEMA_TARGET], ids=["targets", "target"])
 def test_the_api_server_accepts_every_planned_object(
     request: pytest.FixtureRequest, schema: Schema

@@ -224,6 +224,7 @@ def differences(gate: Gate, raw: RawSnapshot, body: Object, wanted: Settings) ->
         yield f"only pic refuses, because of {sorted(judged)}: {json.dumps(body)}"
 
 
+@pytest.mark.weekly
 def test_the_policy_refuses_the_ingresses_of_the_scenarios_that_pic_refuses(gate: Gate) -> None:
     by_policy: dict[str, list[tuple[Settings, RawSnapshot, Object]]] = {}
     for path in SCENARIOS:

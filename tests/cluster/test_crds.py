@@ -241,6 +241,7 @@ def test_the_examples_name_the_integration_host_alone() -> None:
     assert hosts
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("example", [pytest.param(path, id=path.name) for path in EXAMPLES])
 def test_every_example_is_accepted(control_plane: ControlPlane, example: Path) -> None:
     documents = [

@@ -52,6 +52,7 @@ def names(objects: list[Object]) -> list[str]:
     return sorted(f"{item['kind'].lower()}/{item['metadata']['name']}" for item in objects)
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("overlay", OVERLAYS)
 def test_an_overlay_is_accepted_with_and_without_a_dry_run(
     plane: ControlPlane, overlay: str

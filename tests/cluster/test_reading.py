@@ -174,6 +174,7 @@ def test_the_error_about_a_missing_crd_says_what_to_install(
     assert mentions(read_error(bare_control_plane), "PangolinResource", listing.INSTALL_HINT)
 
 
+@pytest.mark.weekly
 def test_a_schema_setting_does_not_replace_a_missing_crd(
     bare_control_plane: ControlPlane,
 ) -> None:

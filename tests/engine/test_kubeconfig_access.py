@@ -138,6 +138,7 @@ def test_a_switch_of_the_current_context_leads_no_run_elsewhere(access: Access) 
     assert (destroyed.code, stage.objects()) == (0, []), destroyed
 
 
+@pytest.mark.weekly
 def test_the_context_that_a_plain_up_left_in_the_state_leads_nowhere_else(
     access: Access,
 ) -> None:

@@ -159,6 +159,7 @@ def test_a_run_follows_each_change_of_an_ingress_and_undoes_each_change_of_an_ob
         assert stage.object(word)["metadata"]["uid"] == before[word]["metadata"]["uid"], word
 
 
+@pytest.mark.weekly
 def test_a_host_keeps_its_object_in_another_ingress_and_never_has_two_in_another_namespace(
     stage: Stage,
 ) -> None:

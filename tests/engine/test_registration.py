@@ -36,6 +36,7 @@ def test_a_component_that_one_way_has_deployed_shows_no_change_with_the_other(pl
         assert (hosts(project.state_file), len(before)) == (before, 2)
 
 
+@pytest.mark.weekly
 def test_a_stack_that_one_way_has_deployed_shows_no_change_with_the_other(stage):
     stage.ingress("web", "www")
     assert stage.up(**PUBLIC).hosts("create") >= {stage.host("www")}

@@ -9,8 +9,7 @@ from pic.backend import checkpoint
 from tests.engine.deployments import RELEASES, World, restore
 from tests.engine.records import MANUAL
 from tests.support.json_keys import keys
-from tests.support.released import NEWEST_RELEASE
-from tests.support.weekly import weekly
+from tests.support.weekly import NEWEST_RELEASE, weekly
 
 DEPLOYMENTS = sorted(path.parent for path in RELEASES.glob("*/*/state.json"))
 # After two runs the state is today's, so only the oldest marks of each target matter to a destroy.

@@ -117,6 +117,7 @@ def observer(plane: ControlPlane, tools: Toolchain) -> Iterator[Observer]:
                 yield observer
 
 
+@pytest.mark.weekly
 def test_runs_neither_print_nor_write_secrets_nor_wrong_ones(observer: Observer) -> None:
     stage = observer.stage
     annotations = {"pihole.io/register": "true"}

@@ -180,16 +180,14 @@ def search(folder, numbers):
 
 
 @pytest.mark.random
-def test_a_few_organisations_move_as_the_import_says(tmp_path):
-    assert search(tmp_path, range(3, 6))["equal"] >= 3
-
-
-@pytest.mark.random
 @pytest.mark.slow
-@pytest.mark.parametrize("first", [0, 50, 100, 150])
-def test_many_organisations_move_as_the_import_says(tmp_path, first):
-    counts = search(tmp_path, range(first, first + 50))
+@pytest.mark.parametrize(("first", "count"), [(3, 6), (0, 50), (50, 50), (100, 50), (150, 50)])
+def test_organisations_move_as_the_import_says(tmp_path, first, count):
+    counts = search(tmp_path, range(first, first + count))
 
-    assert counts["equal"] > sum(counts[it] for it in OUTCOMES) / 5
-    assert min(counts[it] for it in OUTCOMES) >= 5
-    assert [it for it in CASES if not counts[it]] == []
+    assert counts["equal"] >= 3
+    # Only a large sample has every outcome and every case.
+    if count == 50:
+        assert counts["equal"] > sum(counts[it] for it in OUTCOMES) / 5
+        assert min(counts[it] for it in OUTCOMES) >= 5
+        assert [it for it in CASES if not counts[it]] == []

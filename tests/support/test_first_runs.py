@@ -1,5 +1,7 @@
 """A shared first run must be the run that the test would have made."""
 
+from copy import deepcopy
+
 import pytest
 
 from tests.histories.luck import Luck
@@ -9,13 +11,13 @@ from tests.support.rebuilding import new_lab
 
 
 def deploy_in_new_lab(word, prepare=lambda _lab: None):
-    """Return whether pic has really run, its result, and the site before and after another run."""
+    """Return whether pic has really run, what it has left, and what the next run does."""
     with new_lab() as lab:
         lab.expose(word, dns=True, sso_roles="Ops")
         prepare(lab)
         writes = []
         lab.site.note = writes.append
-        first = lab.up(), read_contents(lab.site)
+        first = deepcopy((lab.up(), read_contents(lab.site)))
         has_run = bool(writes)
         lab.expose(word, dns=True, block_access="true")
         return has_run, first, lab.up().report["changed"], lab.server.routes

@@ -8,14 +8,7 @@ from tests.support.month import App, FiveTeams, HomeLab, host
 pytestmark = pytest.mark.slow
 
 
-def play(month, days):
-    """Do each edit on a day of its own, and compare its approvals and its closed hosts."""
-    for name, (edit, *expected) in days.items():
-        assert list(month.day(edit)) == expected, "\n".join([name, *month.printed])
-    assert sum(approvals for _, approvals, *_ in days.values()) <= 5
-
-
-def test_a_home_lab_behind_traefik(tmp_path):
+def make_home_lab_behind_traefik(tmp_path):
     lab = HomeLab(Site(tmp_path))
     new = App("tools", "new", "traefik", filter="authelia", sibling="/api")
     rules = lab.apps["tools4"].annotations["rules"].replace("113.7", "113.8")
@@ -35,11 +28,10 @@ def test_a_home_lab_behind_traefik(tmp_path):
         "an error page": (lab.add_error_page, 1),
         "a new cluster": (lab.rebuild, 0),
     }
+    return lab, days
 
-    play(lab, days)
 
-
-def test_five_teams_with_a_gateway(tmp_path):
+def make_five_teams_with_gateway(tmp_path):
     teams = FiveTeams(Site(tmp_path))
     new = App("shop", "new", "HTTPRoute", filter="login")
     # A host that its owner has given up is offline until someone approves its next owner.
@@ -59,5 +51,13 @@ def test_five_teams_with_a_gateway(tmp_path):
         "an error page": (teams.add_error_page, 0),
         "a new cluster": (teams.rebuild, 0),
     }
+    return teams, days
 
-    play(teams, days)
+
+@pytest.mark.parametrize("make_month", [make_five_teams_with_gateway, make_home_lab_behind_traefik])
+def test_each_day_takes_the_expected_approvals_and_closes_the_expected_hosts(make_month, tmp_path):
+    month, days = make_month(tmp_path)
+
+    for name, (edit, *expected) in days.items():
+        assert list(month.day(edit)) == expected, "\n".join([name, *month.printed])
+    assert sum(approvals for _, approvals, *_ in days.values()) <= 5
