@@ -45,10 +45,14 @@ def locked(*owners: tuple[str, int], since: str = "2100-01-01") -> CliAnswer:
 UP = "up --yes --skip-preview --client=HERE --exec-kind auto.inline --stack prod"
 HERE, ENDED = socket.gethostname(), 2**22 + 1  # no process has this id
 WAYS_OUT = "pic up --steal-locks", "pic:lockTimeout", "pulumi cancel --stack prod"
-THIS_RUN = {re.escape(f"me@{HERE}"): "me@<here>", rf"\b({os.getpid()}|{ENDED})\b(?!-)": "<pid>"}
 CREATED = one_step("create", urn(A))
 # pic does not reach the locks in such a backend.
 ELSEWHERE = "azblob://states"
+
+
+def mask_this_run() -> dict[str, str]:
+    """Return the patterns for this machine and process. A copy of the process has another id."""
+    return {re.escape(f"me@{HERE}"): "me@<here>", rf"\b({os.getpid()}|{ENDED})\b(?!-)": "<pid>"}
 
 
 def owner(host: str, pid: int) -> tuple[object, ...]:
@@ -98,9 +102,9 @@ def test_a_lock_of_a_live_or_unknown_run_is_an_error(runtime: Path) -> None:
 
     assert {kind for kind, _ in errors} == {LockedError}
     two, far, unknown, unnamed = (message for _, message in errors)
-    assert says(two, *owner(here, ENDED), pid, *WAYS_OUT, varying=THIS_RUN)
-    assert says(far, *owner("far", ENDED), *WAYS_OUT, varying=THIS_RUN)
-    assert says(unknown, *owner(here, 7), *WAYS_OUT, varying=THIS_RUN)
+    assert says(two, *owner(here, ENDED), pid, *WAYS_OUT, varying=mask_this_run())
+    assert says(far, *owner("far", ENDED), *WAYS_OUT, varying=mask_this_run())
+    assert says(unknown, *owner(here, 7), *WAYS_OUT, varying=mask_this_run())
     assert says(unnamed, *WAYS_OUT)
 
 
@@ -115,7 +119,7 @@ def test_only_a_lock_whose_run_pic_sees_is_called_live(tmp_path: Path) -> None:
     kind, message = error_of(lambda: engine_of(cli, runtime).up(empty_program))
 
     assert (kind, "--steal-locks" in message) == (LockedError, False)
-    assert says(message, "prod", *owner(HERE, os.getpid()), varying=THIS_RUN)
+    assert says(message, "prod", *owner(HERE, os.getpid()), varying=mask_this_run())
 
 
 @pytest.mark.linux
@@ -136,7 +140,7 @@ def test_dead_locks_are_removed_only_once(runtime: Path) -> None:
     kind, message = error_of(lambda: engine_of(cli, runtime).up(empty_program))
 
     assert issubclass(kind, LockedError)
-    assert says(message, *owner(HERE, ENDED), *WAYS_OUT, varying=THIS_RUN)
+    assert says(message, *owner(HERE, ENDED), *WAYS_OUT, varying=mask_this_run())
     assert error_of(lambda: engine_of(stuck, runtime).up(empty_program)) == (
         EngineError,
         "no access",
@@ -157,7 +161,7 @@ def test_only_the_dead_lock_goes_where_pic_reaches_the_locks(tmp_path: Path) -> 
     kind, message = error_of(lambda: engine_of(cli, runtime, url).up(empty_program))
 
     assert kind is LockedError
-    assert says(message, *owner(HERE, 7), *WAYS_OUT, varying=THIS_RUN)
+    assert says(message, *owner(HERE, 7), *WAYS_OUT, varying=mask_this_run())
     assert [path.name for path in folder.iterdir()] == ["7.json"]
     assert cli.command_lines == [UP, UP]
 

@@ -265,7 +265,7 @@ def test_a_service_with_2000_refused_ports_costs_little_memory(
     ports: str, others: dict[str, str]
 ) -> None:
     options = {"tcp_ports": ports, "udp_ports": ports, **others}
-    peak_of_a_plan(1)  # loads the modules
+    peak_of_a_plan(1, **options)  # loads the modules
 
     for_each = (peak_of_a_plan(5, **options) - peak_of_a_plan(1, **options)) / 4
 
