@@ -17,6 +17,8 @@ from dev.mutants.planting import Switchboard
 
 # A mutant can make a loop endless. A test gets this long until it has run without a mutant.
 FIRST_LIMIT_SECONDS = 30.0
+# A test with the marker `slow` can take minutes, and a second chance would triple that time.
+SLOW_LIMIT_SECONDS = 300.0
 # After that, it gets this multiple of the time that it took, and some seconds more.
 SLOWDOWN, SPARE_SECONDS = 4, 3
 
@@ -45,11 +47,15 @@ class Trials:
                 self._limits[name] = SLOWDOWN * outcome.seconds + SPARE_SECONDS
         *earlier, last = outcomes
         rest = names[len(earlier) :]
-        if last.has_passed or last.seconds < FIRST_LIMIT_SECONDS or rest[0] in self._limits:
+        if last.has_passed or rest[0] in self._limits or last.seconds < self._choose_limit(rest[0]):
             return outcomes
         # The test may just be a long one, so it gets a second chance with its own limit.
         self.run_trial(rest[:1], ())
         return earlier + self.run_trial(rest, mutants)
+
+    def _choose_limit(self, name: str) -> float:
+        is_slow = self._tests[name].get_closest_marker("slow") is not None
+        return self._limits.get(name, SLOW_LIMIT_SECONDS if is_slow else FIRST_LIMIT_SECONDS)
 
     def _run_in_copy(self, names: Sequence[str], mutants: Collection[int]) -> list[Outcome]:
         with tempfile.TemporaryFile("w+") as journal:
@@ -71,7 +77,7 @@ class Trials:
         tests = [self._tests[name] for name in names]
         for test, following in zip_longest(tests, tests[1:]):
             if mutants:
-                limit = self._limits.get(test.nodeid, FIRST_LIMIT_SECONDS)
+                limit = self._choose_limit(test.nodeid)
                 test.add_marker(pytest.mark.timeout(limit), append=False)
             self._switchboard.flipped.clear()
             start = time.monotonic()

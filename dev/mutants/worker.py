@@ -16,6 +16,8 @@ from dev.mutants.trials import Trials
 
 # Each batch begins with empty caches, and learns only then what other workers have caught.
 BATCH_SIZE = 100
+# The tests that CI leaves out are long, and one worker would get minutes of them at the end.
+WEEKLY_BATCH_SIZE = 25
 # These tests are quick and reach much, so they settle most mutants before the slow ones begin.
 FIRST_FOLDERS = ("tests/scenarios/", "tests/cases/", "tests/unit/model/", "tests/unit/planning/")
 
@@ -74,7 +76,11 @@ def _list_batches(tests: Iterable[pytest.Item]) -> list[tuple[Layer, tuple[str, 
     return [
         (layer, batch)
         for layer, alike in groupby(sorted(tests, key=rank_test), choose_layer)
-        for batch in batched((test.nodeid for test in alike), BATCH_SIZE, strict=False)
+        for batch in batched(
+            (test.nodeid for test in alike),
+            BATCH_SIZE if layer.is_in_ci else WEEKLY_BATCH_SIZE,
+            strict=False,
+        )
     ]
 
 
