@@ -25,18 +25,18 @@ def render_report(
         for number in sorted(numbers):
             mutant = mutants[number]
             place = f"{mutant.path.relative_to(root)}:{mutant.line}"
-            yield f"  {place}: `{mutant.source}` is always {mutant.constant}"
+            yield f"  {place}: `{mutant.source}` forced to {mutant.constant}"
             yield f"      {first_tests.get(number) or _explain_survival(tally.unnoticed[number])}"
     if tally.broken:
         yield from ("", "These tests fail without a mutant, and so catch none:")
         yield from (f"  {test}" for test in sorted(tally.broken))
     yield ""
     yield f"mutants: {tally.tests} tests catch {len(first_tests)} of {len(mutants)}."
-    yield f"mutants: those of CI catch {len(by_ci)}."
+    yield f"mutants: of these tests, those of CI catch {len(by_ci)}."
     yield f"mutants: those outside tests/unit catch {len(from_outside)}."
 
 
 def _explain_survival(unnoticed: int) -> str:
     if unnoticed:
-        return f"runs of tests in which it had the other value: {unnoticed}"
-    return "it had the other value in no test"
+        return f"runs of tests that passed although this changed its value: {unnoticed}"
+    return "this changed its value in no test"

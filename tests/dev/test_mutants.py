@@ -68,7 +68,7 @@ def test_the_report_names_each_mutant_that_needs_attention(tmp_path):
     assert ("rules.py:4:" in left_out, left_out.count("rules.py")) == (True, 1)
     assert left_out.endswith("test_outside.py::test_by_weekly")
     _, unchecked, noted, unreached, unseen = survivors.splitlines()
-    assert unchecked.startswith("  pic/model/rules.py:5: `on` is always")
+    assert unchecked.startswith("  pic/model/rules.py:5: `on` forced to")
     assert ("rules.py:6:" in unreached, noted[-1], "in no test" in unseen) == (True, "1", True)
     assert (run.returncode, broken.split()[-1]) == (
         1,
