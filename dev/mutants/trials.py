@@ -19,7 +19,7 @@ from dev.mutants.planting import Switchboard
 FIRST_LIMIT_SECONDS = 30.0
 # A test with the marker `slow` can take minutes, and a second chance would triple that time.
 SLOW_LIMIT_SECONDS = 300.0
-# After that, it gets this multiple of the time that it took, and some seconds more.
+# Once a test has run without a mutant, it gets this multiple of that time, and some seconds more.
 SLOWDOWN, SPARE_SECONDS = 4, 3
 
 
