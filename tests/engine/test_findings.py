@@ -4,12 +4,15 @@ import re
 
 import pytest
 
+from tests.engine.component_project import open_project
 from tests.engine.published import public_stage
 from tests.engine.stage import SECONDS
 from tests.engine.test_dashboard_edits import RUN_PROGRAM, count_readings
 from tests.engine.test_kinds import PREFIX
 from tests.engine.watcher import watching
+from tests.histories import dashboard
 from tests.histories.pangolin import DEVS, Server
+from tests.support.facts import mentions
 from tests.support.waiting import until
 
 ROLE = {PREFIX + "sso-roles": "Ops"}
@@ -116,3 +119,39 @@ def test_a_finding_that_is_accepted_through_the_watcher_raises_no_alarm(public):
 
         open_path(public, "wiki", "/*")
         until(lambda: watcher.samples[alarms] == 1, "a further rule raises an alarm", SECONDS)
+
+
+def test_a_destroy_with_an_outdated_state_deletes_nothing(public):
+    stage = public.stage
+    outdated = stage.state_file.read_bytes()
+    stage.ingress("late", "late")
+    assert stage.up(**RUN_PROGRAM).code == 0
+    stage.state_file.write_bytes(outdated)
+    destroy = "destroy", "--yes", "--skip-preview", "--run-program", "--refresh=false"
+
+    refused = stage.pulumi(*destroy)
+
+    assert (refused.code, len(public.resources)) == (1, 4)
+    assert mentions(refused.printed, stage.host("late"), "pic destroy")
+
+    # An interrupted destroy leaves such a register too, but the host is gone.
+    dashboard.remove(public.pangolin, stage.host("late"))
+    assert (stage.pulumi(*destroy).code, public.resources) == (0, {})
+
+
+def test_the_component_fails_for_a_finding_after_all_other_steps(plane, tools):
+    program = 'expose(ingresses=[ingress("web", *{words}, annotations={annotations})])'
+    own = 'k8s.core.v1.ConfigMap("{0}", metadata=metadata("{0}"), opts=IN_CLUSTER)'
+    with open_project(plane, tools, ["pangolin-api"]) as project:
+        project.write(program.format(words=["wiki", "old"], annotations={}), own.format("old"))
+        assert project.up().code == 0
+
+        typo = {PREFIX + "sso-role": "Ops"}
+        project.write(program.format(words=["wiki"], annotations=typo), own.format("new"))
+        failed = project.up()
+
+        assert (failed.code, FAILURE in failed.printed) == (1, True)
+        assert project.published == {"wiki": "blocked"}
+        stage = project.stage
+        names = {body["metadata"]["name"] for body in stage.cluster.all("ConfigMap", stage.name)}
+        assert names & {"old", "new"} == {"new"}

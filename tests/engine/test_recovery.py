@@ -2,11 +2,9 @@
 
 import os
 import signal
-from dataclasses import replace
 
-from tests.engine.answers import succeeded
 from tests.engine.stage import Stage
-from tests.support.facts import mention_each
+from tests.support.facts import mention_each, mentions
 from tests.support.waiting import until_moment
 
 
@@ -24,8 +22,9 @@ def test_a_lost_state_is_recovered_without_a_change_and_the_next_run_deletes_an_
 
     www, old = stage.host("www"), stage.host("old")
     steps = (("import", old), ("update", old), ("import", www), ("update", www))
-    assert replace(answer, warnings=()) == succeeded(("create", "cluster"), *steps)
+    assert (answer.code, answer.steps) == (1, (("create", "cluster"), *steps))
     assert mention_each(answer.warnings, ["UntrackedOrphan", old])
+    assert mentions(answer.complaints[0], "UntrackedOrphan", old)
     assert (stage.identities(), stage.events()) == (before, events)
 
     assert stage.up().hosts("delete") == {old}

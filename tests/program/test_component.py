@@ -553,7 +553,7 @@ def test_what_an_interrupted_run_left_is_imported_and_then_deleted(deployed):
 
     assert first.children[f"public/{A}"]["importId"]
     assert says(first.said("WARNING"), A, "UntrackedOrphan")
-    assert (second.error, second.declared) == ("", [])
+    assert ("UntrackedOrphan" in first.error, second.error, second.declared) == (True, "", [])
 
 
 def test_the_example_does_not_wait_for_an_address_that_no_controller_gives():

@@ -10,7 +10,7 @@ A, B, C = "a.example.com", "b.example.com", "c.example.com"
 
 
 @pytest.mark.parametrize("preview", [False, True])
-def test_an_object_that_the_state_does_not_have_causes_a_warning(
+def test_an_object_that_the_state_does_not_have_fails_the_update(
     api: Api, run: RunProgram, state_engine: StateEngine, *, preview: bool
 ) -> None:
     fill_cluster(api, [ingress("web", A)], live_object(A), live_object(B), live_object(C))
@@ -18,8 +18,8 @@ def test_an_object_that_the_state_does_not_have_causes_a_warning(
 
     registered = run(preview=preview)
 
-    assert registered.error is None
-    [(level, text)] = registered.log
+    assert (C in str(registered.error)) == (not preview)
+    [(level, text), *_] = registered.log
     assert level == "WARNING"
     assert says(text, "UntrackedOrphan", f"prod/pic-{C}", "imports")
     [(_, plan)] = registered.plans

@@ -111,7 +111,7 @@ def test_a_large_deployment_posts_warnings_but_no_events_for_its_hosts(
     registered = run({"pic:maxRemovals": "1"})
 
     assert [event["reason"] for event in posted(api)] == ["EmptyHost"]
-    assert registered.error is None
+    assert "UntrackedOrphan" in str(registered.error)
 
 
 def test_a_plain_run_posts_only_what_its_last_deployment_has_not(api, run, state_engine) -> None:

@@ -38,6 +38,7 @@ class Outcome:
     Attributes:
         entries: What it registered, as entries of a state, by URN.
         error: The message with which it ended.
+        is_complete: Whether it has let the engine take all steps, even if it failed afterwards.
     """
 
     entries: dict = field(default_factory=dict)
@@ -45,6 +46,7 @@ class Outcome:
     log: list = field(default_factory=list)
     plans: list = field(default_factory=list)
     error: str = ""
+    is_complete: bool = False
 
     @property
     def children(self):
@@ -113,6 +115,10 @@ class _Monitor(mocks.MockMonitor):
         self.outcome.entries[request.urn]["outputs"] = MessageToDict(request.outputs)
         return empty_pb2.Empty()
 
+    def SignalAndWaitForShutdown(self, _):  # noqa: N802 - the name in the protocol
+        self.outcome.is_complete = True
+        return empty_pb2.Empty()
+
     def RegisterResourceHook(self, request):  # noqa: N802 - the name in the protocol
         self.outcome.hooks.append(request.name)
         return empty_pb2.Empty()
@@ -153,7 +159,7 @@ class MockedStack:
             contextvars.copy_context().run(self._run, program, words, outcome)
         except pulumi.RunError as error:
             outcome.error = str(error)
-        if words[1:] == ["up"] and not outcome.error:
+        if words[1:] == ["up"] and outcome.is_complete:
             self.state = list(outcome.entries.values())
             self.write(self.state, *LISTS)
         return outcome

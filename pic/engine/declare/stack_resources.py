@@ -19,6 +19,7 @@ from pic.core.errors import (
     RefusedError,
     TargetError,
 )
+from pic.core.text import format_first_names
 from pic.engine.declare import (
     engine_log,
     finalizers,
@@ -38,7 +39,7 @@ from pic.engine.outcome.events import UNREGISTERED
 from pic.engine.prepare import last_run, unread
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.names import BUCKET_TYPE
-from pic.model.notices import Level
+from pic.model.notices import Level, Reason
 from pic.model.resource_types import RECORD_TYPE
 from pic.model.troubles import Trouble
 from pic.planning.guard import refusals as guard
@@ -77,8 +78,8 @@ class Checks:
         place: Where in the stack the resources go.
         warn: Takes each warning, like `info` each other message.
         findings: What the check of protections finds once the plan is deployed.
-        owns_program: Whether the program is pic's own. In that of a user, findings are only
-            warnings, and pic cannot wait for the deletions.
+        owns_program: Whether the program is pic's own. In that of a user, pic cannot wait
+            for the deletions, so it fails for findings only when that program has ended.
         fail: Ends the program with an error, after all of its hosts are written.
     """
 
@@ -366,7 +367,7 @@ def _find_write_backs(
 
 
 async def _fail_if_incomplete(context: RunContext, failed: Collection[str], checks: Checks) -> None:
-    """Fail a run that has findings, has not read a target, or lacks a list to close a host."""
+    """Fail a run that has findings, has not read a target, or leaves a host online or open."""
     errors = [f"{read_failure}." for read_failure in context.plan.unread if not read_failure.partly]
     errors += filter(None, [revocations.describe_hosts_left_open(context)])
     findings = checks.findings
@@ -374,10 +375,11 @@ async def _fail_if_incomplete(context: RunContext, failed: Collection[str], chec
         # A host whose write has failed is not as predicted, but as pic has read it.
         findings = [finding for finding in findings if finding.host not in failed]
         findings += (it for it in protection_findings.list_findings(context) if it.host in failed)
-    if section := words.format_failure(findings):
+    sections = [words.format_failure(findings), _describe_orphans(context)]
+    if section := "\n".join(filter(None, sections)):
         if checks.owns_program:
             errors.append(section)
-        else:
+        elif not late_failure.fail_after_program(section):
             checks.warn(section)
     error = "\n".join(errors)
     if not error:
@@ -389,6 +391,17 @@ async def _fail_if_incomplete(context: RunContext, failed: Collection[str], chec
             return
         await late_failure.wait_for_deletions()
     checks.fail(error)
+
+
+def _describe_orphans(context: RunContext) -> str:
+    """Name what no source asks for, and this run has only imported; else return ""."""
+    remarks = context.config.remarks
+    if hosts := {
+        it.host or str(it.about) for it in remarks if it.reason is Reason.UNTRACKED_ORPHAN
+    }:
+        names = format_first_names(sorted(hosts))
+        return f"This run could not delete {names} ({Reason.UNTRACKED_ORPHAN}). Deploy again."
+    return ""
 
 
 def _has_deletions(context: RunContext) -> bool:

@@ -4,11 +4,12 @@ Hosts and records go in an update that declares only the register: there, a dele
 stops no other and leaves a valid state. The register and the stack go last, once all else is gone.
 """
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
 
 from pic.backend.state import StackState
-from pic.core.errors import PangolinError
+from pic.core import wording
+from pic.core.errors import PangolinError, RefusedError
 from pic.core.text import format_count
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive import bulk_deletion
@@ -61,6 +62,34 @@ def plan_full_removal(context: RunContext) -> Changes:
         no_record_survives=bool(records.removed),
         same_marker_stack=context.changes.same_marker_stack,
     )
+
+
+def check_state_is_whole(
+    register: Register, state: StackState, read_context: Callable[[], RunContext]
+) -> None:
+    """Refuse a plain `pulumi destroy` that would leave hosts, and delete their register.
+
+    Raises:
+        RefusedError: The state lacks a registered host or record that still exists.
+    """
+    lacking = {
+        entry.host
+        for entries, known in ((register.hosts, state.resources), (register.records, state.records))
+        for name, entry in entries.items()
+        if not entry.gone and name not in known
+    }
+    if not lacking:
+        return
+    # After an interrupted destroy, the register also has the hosts that are deleted already.
+    context = read_context()
+    unread.check_targets_read(context.unread_targets)
+    untracked = repair.Untracked.from_changes(plan_full_removal(context), state, context.settings)
+    if left := lacking.intersection(untracked.hosts):
+        raise RefusedError(
+            f"Pulumi's state lacks {markers.format_name_list(left)}, which would stay online."
+            f" Nothing was deleted. Run {wording.format_command('destroy')}, which finds every host"
+            " of the stack."
+        )
 
 
 def _select_inferred_records(memory: Memory) -> set[str]:
