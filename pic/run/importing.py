@@ -8,6 +8,7 @@ objects and settings. So what remains was proved together, exactly as it is prin
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 
 from pic.cluster import listing
 from pic.cluster.listing import Transport
@@ -233,6 +234,10 @@ class _Proof:
             proposal = proposals.propose_move(
                 self._org.build_live_host(row), destination, self._settings, external
             )
+            claimants = self._before.log.desired.claimants.get(row.host)
+            # An earlier import may have written the very Ingress that this one proposes.
+            if claimants and proposal.adds_other_source(claimants.keys):
+                proposal = ProposedMove(row.host, edits=())
             if entry.dashboard_login:
                 proposal = dashboard_logins.with_require_login(
                     proposal, self._objects, routes_of_others
@@ -249,7 +254,7 @@ class _Proof:
 
     def prove_proposals(self) -> Import:
         """Plan until all proposals that are left pass together, and return them."""
-        before = _index_desired_hosts(self._read_and_plan({})) if self._proposals else {}
+        before = _index_desired_hosts(self._before) if self._proposals else {}
         sites = needed_settings.list_cluster_sites(self._org.published, self._sites, self._settings)
         while proposed := self._proposals.values():
             settings = needed_settings.compute_values(
@@ -276,6 +281,10 @@ class _Proof:
                     further_hosts=sorted(context.plan.hosts - existing),
                 )
         return Import(list(self._entries.values()))
+
+    @cached_property
+    def _before(self) -> RunContext:
+        return self._read_and_plan({})
 
     @property
     def _edits(self) -> list[Edit]:

@@ -231,11 +231,13 @@ def test_a_check_follows_its_service_to_a_new_path_and_a_disabled_backend_stays(
     assert_quiet(lab)
 
 
-def test_the_plan_names_a_check_that_goes_with_its_service(lab):
+@pytest.mark.parametrize(("path", "is_lost"), [("/", False), ("/app", True)])
+def test_a_check_is_lost_only_with_both_its_service_and_its_path(lab, path, is_lost):
     deploy(lab)
     add_check(lab)
-    route(lab, service="other")
+    route(lab, path, "other")
 
-    assert "loses: the health check of web.red" in lab.pic("diff").out
-    assert (lab.up().code, lab.server.reach(HOST)) == (0, "open")
+    assert ("loses: the health check of web.red" in lab.pic("diff").out) == is_lost
+    assert (lab.up().code, lab.server.reach(HOST, path)) == (0, "open")
+    assert [backend["hcPath"] == "/ready" for backend in list_backends(lab)] == [not is_lost]
     assert_quiet(lab)

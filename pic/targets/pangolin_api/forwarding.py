@@ -217,7 +217,7 @@ def _has_losable_settings(detail: Detail, resource: Resource) -> bool:
 
 
 def _is_followed(live: Backend, placed: Iterable[tuple[int, Backend]], detail: Detail) -> bool:
-    """Say whether a check moves to a new backend of its Service, as in `client.targets`."""
+    """Say whether a check moves to a new backend, as in `client.targets`."""
     present = {_make_backend_key(backend.site, backend) for backend in detail.targets}
     return any(
         new.health is None

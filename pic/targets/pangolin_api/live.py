@@ -201,8 +201,7 @@ def convert_row(
         headers=detail.headers if detail else NO_HEADERS,
         read_failure=reading.failure if reading else "",
         credential_ids=row.credential_ids,
-        suspended=row.name == naming.format_suspended_name(row.host)
-        or (row.enabled and not spec.enabled),
+        suspended=naming.marks_suspension(row.name) or (row.enabled and not spec.enabled),
         detail=detail,
         read_at=read_at,
         remembered_at=published.deep_read,
@@ -263,10 +262,6 @@ class _Conversion:
             live = self._convert_owned_row(row, self._find_or_infer_entry(row), stack, ingresses)
             return replace(live, renamed=new_name)
         new_row = replace(row, host=new_name)
-        # These names say that pic itself has shut the resource, and may open it again.
-        for make_name in (naming.format_temporary_block_name, naming.format_suspended_name):
-            if row.name == make_name(row.host):
-                new_row = replace(new_row, name=make_name(new_name))
         live = self._convert_owned_row(
             new_row, self._find_or_infer_entry(new_row), stack, ingresses
         )

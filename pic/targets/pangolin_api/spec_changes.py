@@ -17,6 +17,7 @@ from pic.planning.spec_comparison import (
     find_unequal_fields,
     serialise_for_comparison,
 )
+from pic.targets.pangolin_api.client import naming
 
 _ADDRESS = attrgetter("ip", "port")
 _BASE_DOMAIN: dict[str, Any] = dict.fromkeys(("domain_name", "domain_id", "subdomain"))
@@ -39,6 +40,12 @@ def compare_specs(planned: Spec, live: Spec, *, listed_only: bool) -> Iterator[F
         live: The spec of the resource in Pangolin.
         listed_only: Whether pic knows only the fields of `live` that Pangolin's list shows.
     """
+    # A name from the dashboard stays. Only the marks that pic adds to it have to go.
+    if live.name and live.name != planned.name:
+        planned = replace(planned, name=naming.strip_marks(live.name))
+    # Pangolin has a site only for each backend.
+    if not (planned.targets or live.targets):
+        planned = replace(planned, tunnel=live.tunnel)
     if (listed_only and _agrees_with_list(planned, live)) or planned == live:
         return
     new = _make_comparable(planned, listed_only=listed_only)

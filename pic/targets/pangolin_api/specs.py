@@ -53,7 +53,7 @@ def build_live_spec(
         else _build_remembered_access(row, entry, read)
     )
     http = _build_http_config(published, row, entry, is_made=is_made)
-    if row.name == naming.format_temporary_block_name(row.host):
+    if naming.marks_temporary_block(row.name):
         # A killed run left its own block. The guard must not take that for one that was asked for.
         enabled = False
         http = replace(http, block_access=entry.block_access)

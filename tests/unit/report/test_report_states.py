@@ -14,7 +14,7 @@ OTHER_USES = {
     # The fingerprint leaves the flag out.
     "run/fingerprint.py": {"resource.kept"},
     # They need what the sources ask for, to compare it with what is planned or live.
-    "run/importing.py": {"context.log.desired"},
+    "run/importing.py": {"context.log.desired", "self._before.log.desired"},
     "run/status_checks/troubles.py": {"self._context.log.desired"},
     "run/context.py": {"self.log.desired"},
     "run/status_checks/host.py": {"context.log.desired", "desired.refused_hosts"},

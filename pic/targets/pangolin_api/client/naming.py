@@ -8,11 +8,12 @@ import hashlib
 import re
 from functools import lru_cache
 
+from pic.core.json_values import Raw, as_str
 from pic.model import formats
 from pic.model.published import MARK, PublicResource
 
 _LONGEST_STACK = 60
-_LONGEST_HOST = 230  # in a name, which has 255 characters at most
+_LONGEST_NAME = 230  # before its mark, since a name has 255 characters at most
 _HASH_LENGTH = 12  # hexadecimal digits; with 8, two of 10,000 hosts would often collide
 
 
@@ -78,20 +79,41 @@ def is_unfinished(resource: PublicResource) -> bool:
     return is_bare and not is_marked and (resource.http or resource.port is not None)
 
 
-def format_temporary_block_name(host: str) -> str:
+def format_temporary_block_name(name: str) -> str:
     """Return the name that a resource has for as long as pic blocks it to replace its only login.
 
     Name and block are sent together, so the run after a kill knows that this block is to be lifted.
     """
-    return host[:_LONGEST_HOST] + formats.TEMPORARY_BLOCK_SUFFIX
+    return name[:_LONGEST_NAME] + formats.TEMPORARY_BLOCK_SUFFIX
 
 
-def format_suspended_name(host: str) -> str:
+def format_suspended_name(name: str) -> str:
     """Return the name of a resource that pic has disabled, since a change of it had failed.
 
     The run that succeeds enables it again. One that someone else has disabled stays so.
     """
-    return host[:_LONGEST_HOST] + formats.SUSPENDED_SUFFIX
+    return name[:_LONGEST_NAME] + formats.SUSPENDED_SUFFIX
+
+
+def marks_temporary_block(name: object) -> bool:
+    """Say whether a resource has the name of `format_temporary_block_name`."""
+    return str(name).endswith(formats.TEMPORARY_BLOCK_SUFFIX)
+
+
+def marks_suspension(name: object) -> bool:
+    """Say whether a resource has the name of `format_suspended_name`."""
+    return str(name).endswith(formats.SUSPENDED_SUFFIX)
+
+
+def strip_marks(name: str) -> str:
+    """Return the name that a resource had before pic blocked or suspended it."""
+    return name.removesuffix(formats.TEMPORARY_BLOCK_SUFFIX).removesuffix(formats.SUSPENDED_SUFFIX)
+
+
+def choose_display_name(fields: Raw, host: str) -> str:
+    """Return the name for a live resource: one from the dashboard, or else its present host."""
+    name = strip_marks(as_str(fields.get("name")))
+    return host if not name or is_for_host(as_str(fields.get("niceId")), name) else name
 
 
 def is_marker(nice: str) -> bool:

@@ -13,7 +13,7 @@ from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, as_int, as_str
 from pic.model.resource_id import ResourceId
-from pic.targets.pangolin_api.client import parse, private, responses
+from pic.targets.pangolin_api.client import naming, parse, private, responses
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     GoneError,
@@ -42,7 +42,7 @@ def create_resource(
         PangolinError: The host is not published.
     """
     # Unlike an update, a new resource cannot do without a backend.
-    body = _without_nulls({**_build_update_body(wanted), **_build_backend_fields(wanted)})
+    body = _without_nulls({**_build_update_body(wanted, {}), **_build_backend_fields(wanted)})
     # Pangolin accepts a host and a niceId twice.
     rows = [row for row in private.fetch_resources(reader) if row.host == wanted.host]
     if others := sorted(row.nice_id for row in rows if row.nice_id != wanted.nice_id):
@@ -119,7 +119,7 @@ def update_resource(reader: Reader, live: Live, wanted: Wanted) -> None:
     if not any(_describe_differences(live, wanted)):
         return
     try:
-        for body in (*_build_member_removal(live, wanted), _build_update_body(wanted)):
+        for body in (*_build_member_removal(live, wanted), _build_update_body(wanted, live.fields)):
             reader.send_request("POST", private.format_path(live.id), private.UPDATE, body)
         gaps = ", ".join(
             _describe_differences(_fetch_existing_resource(reader, live.id, wanted), wanted)
@@ -166,10 +166,15 @@ def try_closing_resource(reader: Reader, number: ResourceId, wanted: Wanted) -> 
 
     The request has nothing else, because another field may be why the whole update has failed.
     """
-    switch = _build_switch_fields(wanted)
-    if not switch[ENABLED]:
-        with contextlib.suppress(PangolinError):
-            reader.send_request("POST", private.format_path(number), private.UPDATE, switch)
+    if wanted.enabled and not wanted.block:
+        return
+    fields: Raw = {}
+    # The block matters more than a name that pic cannot read.
+    with contextlib.suppress(PangolinError):
+        fields = _fetch_existing_resource(reader, number, wanted).fields
+    with contextlib.suppress(PangolinError):
+        switch = _build_switch_fields(wanted, fields)
+        reader.send_request("POST", private.format_path(number), private.UPDATE, switch)
 
 
 def delete_resource(reader: Reader, number: ResourceId) -> None:
@@ -197,22 +202,22 @@ def _fetch_existing_resource(reader: Reader, number: ResourceId, wanted: Wanted)
     return live
 
 
-def _build_switch_fields(wanted: Wanted) -> Raw:
+def _build_switch_fields(wanted: Wanted, live_fields: Raw) -> Raw:
     """Return the name and the `enabled` field of a private resource.
 
     Pangolin has no block for it. So a blocked one is disabled, and its name says that it is
     blocked.
     """
-    name = wanted.host
+    name = naming.choose_display_name(live_fields, wanted.host)
     if wanted.block:
         name += private.BLOCKED if wanted.enabled else private.BLOCKED_AND_DISABLED
     return {"name": name, ENABLED: wanted.enabled and not wanted.block}
 
 
-def _build_update_body(wanted: Wanted) -> Raw:
+def _build_update_body(wanted: Wanted, live_fields: Raw) -> Raw:
     """Return the body of an update. It leaves out the members that pic does not set."""
     body = {
-        **_build_switch_fields(wanted),
+        **_build_switch_fields(wanted, live_fields),
         "niceId": wanted.nice_id,
         "roleIds": None if wanted.roles is None else sorted(wanted.roles),
         "userIds": None if wanted.users is None else sorted(wanted.users),
@@ -261,7 +266,7 @@ def _describe_differences(live: Live, wanted: Wanted) -> Iterator[str]:
     }
     parts = {
         "host": (live.host, wanted.host),
-        "name": (live.fields.get("name"), wanted.host),
+        "name": (live.fields.get("name"), naming.choose_display_name(live.fields, wanted.host)),
         "niceId": (live.fields.get("niceId"), wanted.nice_id),
         "block": (live.get_flag(BLOCK), wanted.block),
         "switch": (live.get_flag(ENABLED), wanted.enabled),

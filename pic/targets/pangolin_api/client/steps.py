@@ -132,14 +132,15 @@ def plan_update(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
         late_names = {
             option.field: neutral.pop(option.field) for option in names if option.field in neutral
         }
+    name = naming.choose_display_name(live.fields, wanted.host)
     if access.needs_block and not wanted.block:
         access = _AccessChange(live, replace(wanted, block=True), moves=moves)
-        reopen = _build_update_steps({BLOCK: False, "name": wanted.host})
+        reopen = _build_update_steps({BLOCK: False, "name": name})
         neutral.pop("name", None)
     tighten = access.plan_tightening()
     loosen = access.plan_loosening()
     if reopen and not live.get_flag(BLOCK):
-        tighten = _with_fields(tighten, {"name": naming.format_temporary_block_name(wanted.host)})
+        tighten = _with_fields(tighten, {"name": naming.format_temporary_block_name(name)})
     if not live.targets:
         tighten = _merge_updates([*tighten, *loosen])
         loosen = []
@@ -255,7 +256,8 @@ def _with_fields(steps: list[WriteStep], fields: Raw) -> list[WriteStep]:
 
 def _build_neutral_fields(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, object]:
     """Return the changed fields that do not decide who passes, such as name, host and headers."""
-    fields: dict[str, object] = {"niceId": wanted.nice_id, "name": wanted.host}
+    name = naming.choose_display_name(live.fields, wanted.host)
+    fields: dict[str, object] = {"niceId": wanted.nice_id, "name": name}
     if wanted.ssl is not None:
         fields["ssl"] = wanted.ssl
     for option, value in wanted.pass_through.items():
@@ -293,9 +295,7 @@ def _build_provider_steps(live: Live, wanted: Wanted) -> list[WriteStep]:
 
 def _is_suspended(live: Live) -> bool:
     """Say whether pic itself has disabled the host after a failed change, as its name shows."""
-    return live.get_flag(ENABLED) is False and live.fields.get(
-        "name"
-    ) == naming.format_suspended_name(live.host)
+    return live.get_flag(ENABLED) is False and naming.marks_suspension(live.fields.get("name"))
 
 
 def _select_changed_fields(live: Live, fields: Mapping[str, object]) -> dict[str, object]:
@@ -377,9 +377,7 @@ class _AccessChange:
         is_risky_move = gains_or_loses_login and leaves_a_backend(live, wanted)
         changes_credentials = bool(credential_change.going or credential_change.coming)
         credentials_need_block = changes_credentials and (replaces_login or is_risky_move)
-        has_leftover_block = live.fields.get("name") == naming.format_temporary_block_name(
-            wanted.host
-        )
+        has_leftover_block = naming.marks_temporary_block(live.fields.get("name"))
         self.needs_block = bool(live.targets) and (credentials_need_block or has_leftover_block)
         # The credentials that come and go before the backends change; the others do so afterwards.
         self._credentials = credential_change
@@ -441,7 +439,7 @@ class _AccessChange:
         if self._wanted.enabled and not self._live.get_flag(ENABLED):
             fields["enabled"] = True
             if _is_suspended(self._live):
-                fields["name"] = self._wanted.host
+                fields["name"] = naming.choose_display_name(self._live.fields, self._wanted.host)
         if self._starts_rules() and not self._has_closing_rule():
             fields["applyRules"] = True
         if self._is_ruled and self._wanted.rules == ():

@@ -56,8 +56,8 @@ def compute_changes(
 
     A backend whose address or path differs is another backend: the new one comes before the old one
     goes. There are two exceptions for what someone has made in the dashboard. A backend with a
-    health check moves in place to a new path, port or site of its Service, and so keeps that check.
-    A disabled backend stays.
+    health check moves in place to a new path, port, site or Service of its namespace, and so keeps
+    that check. A disabled backend stays.
 
     Args:
         live: The backends that Pangolin has.
@@ -130,6 +130,7 @@ def _find_checked_predecessor(
             old = decode_backend(row.fields)
             if continues_backend(backend, old):
                 same = (
+                    old.ip == backend.ip,
                     old.port == backend.port,
                     old.path == backend.path,
                     old.site == backend.site,
@@ -139,14 +140,20 @@ def _find_checked_predecessor(
 
 
 def continues_backend(new: Backend, old: Backend) -> bool:
-    """Say whether a backend is the same Service as an old one, at the same port or path."""
-    return new.ip == old.ip and (new.port == old.port or new.path == old.path)
+    """Say whether a backend is an old one's Service at its port, or its path in that namespace."""
+    is_same_place = new.path == old.path or (new.ip, new.port) == (old.ip, old.port)
+    return is_same_place and check_requests.can_inherit_request(new, old)
 
 
 def _with_following_check(body: Raw, backend: Backend, live: Raw) -> Raw:
-    """Return a body with which a check from the dashboard stays at the backend's own port."""
-    is_moved = live.get("hcPort") == live.get("port") != backend.port
-    return {**body, "hcPort": backend.port} if is_moved and backend.health is None else body
+    """Return a body with which a check from the dashboard stays at the backend's own address."""
+    if backend.health is not None:
+        return body
+    own = (("hcHostname", "ip", backend.ip), ("hcPort", "port", backend.port))
+    return {
+        **body,
+        **{name: new for name, key, new in own if live.get(name) == live.get(key) != new},
+    }
 
 
 def _select_fields(row: Raw, names: frozenset[str]) -> Raw:

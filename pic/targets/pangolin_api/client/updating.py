@@ -156,7 +156,7 @@ class ResourceUpdate:
                     self._reader.fetch_credential_ids(original.id, wanted.host)
                     == original.credentials
                 ):
-                    self._send_update({BLOCK: False, "name": wanted.host})
+                    self._send_update({BLOCK: False, "name": self._display_name})
                     if self._reader.fetch_bare_resource(original.id).get_flag(BLOCK) is False:
                         return "The host keeps its old login"
         return "The host stays blocked until a run has changed its login"
@@ -401,6 +401,10 @@ class ResourceUpdate:
             texts,
         )
 
+    @property
+    def _display_name(self) -> str:
+        return naming.choose_display_name(self._live.fields, self._wanted.host)
+
     def _switch_host_off(self) -> str:
         """Take a host off the internet, and say how that went.
 
@@ -410,7 +414,7 @@ class ResourceUpdate:
             with contextlib.suppress(PangolinError):
                 fields: dict[str, object] = {switch: value}
                 if switch == ENABLED:
-                    fields["name"] = naming.format_suspended_name(self._wanted.host)
+                    fields["name"] = naming.format_suspended_name(self._display_name)
                 self._send_update(fields)
                 if self._reader.fetch_bare_resource(self._live.id).get_flag(switch) is value:
                     return (
@@ -463,7 +467,7 @@ class ResourceUpdate:
                 return ""
         with contextlib.suppress(PangolinError):
             self._send_update(
-                {BLOCK: True, "name": naming.format_temporary_block_name(wanted.host)}
+                {BLOCK: True, "name": naming.format_temporary_block_name(self._display_name)}
             )
             if self._reader.fetch_bare_resource(live.id).get_flag(BLOCK):
                 return "pic has blocked the host until a run can protect it"

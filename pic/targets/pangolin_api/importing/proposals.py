@@ -8,7 +8,7 @@ Service of the cluster keeps its address, through a new Service of the type Exte
 
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
@@ -17,7 +17,7 @@ from pic.core.json_values import Raw
 from pic.model import names
 from pic.model.access_control.policy import lets_everyone_in
 from pic.model.backends import Backend
-from pic.model.ingress import Ingress, ParentRef, Service
+from pic.model.ingress import Ingress, Key, ParentRef, Service
 from pic.model.notices import Ref
 from pic.model.published import BY_ID
 from pic.model.resources import LiveResource
@@ -72,6 +72,11 @@ class ProposedMove:
     edits: Sequence[Edit]
     entry: ControllerEntry | GatewayEntry | None = None
     addresses: Sequence[tuple[str, str]] = ()
+
+    def adds_other_source(self, existing: Collection[Key]) -> bool:
+        """Say whether it writes an Ingress that is none of some existing ones."""
+        written = (edit.about for edit in self.edits if edit.spec)
+        return any(about.kind == names.INGRESS and about.key not in existing for about in written)
 
     def check_shared_objects(self, edits: Mapping[str, Sequence[Edit]]) -> None:
         """Raise a `CannotMoveError` if an edited object has a host that lacks the same edit.

@@ -196,8 +196,10 @@ def _try_disabling_resource(link: SharedClient, number: ResourceId, host: str) -
     reader = link.client.reader
     with contextlib.suppress(PangolinError):
         # With a shared policy, an update would erase the resource's own access settings.
-        if reader.fetch_bare_resource(number).policy is None:
-            body = {ENABLED: False, "name": naming.format_suspended_name(host)}
+        live = reader.fetch_bare_resource(number)
+        if live.policy is None:
+            name = naming.choose_display_name(live.fields, host)
+            body = {ENABLED: False, "name": naming.format_suspended_name(name)}
             reader.send_request("POST", reader.format_resource_path(number), "updateResource", body)
         if reader.fetch_bare_resource(number).get_flag(ENABLED) is False:
             return "pic has disabled its public resource"
@@ -310,7 +312,7 @@ def _with_unseen_block(wanted: Wanted, live: Live, state: Raw, properties: Raw) 
     A block is not kept after an unfinished update, which may have set the block itself. Such an
     update leaves a state without backends or, if it was killed, a special name on the resource.
     """
-    is_marked = live.fields.get("name") == naming.format_temporary_block_name(wanted.host)
+    is_marked = naming.marks_temporary_block(live.fields.get("name"))
     is_unfinished = is_marked or not state.get(backend_inputs.BACKENDS)
     if properties.get(resource.ENDS_BLOCK) or state.get("blockAccess") or is_unfinished:
         return wanted

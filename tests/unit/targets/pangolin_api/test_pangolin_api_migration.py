@@ -52,10 +52,8 @@ def test_a_host_is_taken_over_and_its_deviations_are_told(publisher: Publisher) 
 
     moved = publisher.deploy(targets=BOTH)
 
-    [update] = moved.changes.updated
-    assert [(it.path, it.old, it.new) for it in update.fields] == [
-        ("spec.name", "of an operator", HOST)
-    ]
+    assert publisher.server.store.resources[number]["name"] == "of an operator"
+    assert publisher.server.store.resources[number]["niceId"] != "dusty-mole"
     [message] = messages(moved.plan.notices, Reason.RESOURCE_TAKEN_OVER)
     assert says(message, "dusty-mole", "of an operator", HOST)
     assert publisher.id_of() == number

@@ -103,7 +103,7 @@ def test_the_last_host_is_not_removed_without_a_word(publisher: Publisher) -> No
     assert publisher.read_context().changes.no_host_survives
 
 
-def test_what_the_dashboard_changed_is_set_again_unless_it_protects(publisher: Publisher) -> None:
+def test_a_name_and_a_protection_from_the_dashboard_stay(publisher: Publisher) -> None:
     publisher.deploy()
     number = publisher.id_of()
     changed = {"enabled": False, "name": "Renamed", "sso": True}
@@ -111,7 +111,7 @@ def test_what_the_dashboard_changed_is_set_again_unless_it_protects(publisher: P
 
     context = publisher.read_context()
 
-    assert fields(context) == [("spec.name", "Renamed", HOST)]
+    assert fields(context) == []
     assert [(it.verdict, it.old) for it in context.plan.held] == [
         (Verdict.WEAKENED, "login"),
         (Verdict.WEAKENED, "disabled state"),

@@ -116,7 +116,8 @@ def test_what_the_dashboard_changed_or_deleted_is_refreshed(publisher: Publisher
     state = state_of(publisher, publisher.deploy())
     assert stale(publisher.read_context(), state) == ()
 
-    publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"name": "Renamed"})
+    (target,) = publisher.server.store.targets_of(publisher.id_of())
+    target["port"] = 81
     publisher.client.delete_resource(publisher.id_of(OTHER))
 
     assert stale(publisher.read_context(), state) == (urn(OTHER), urn(HOST))

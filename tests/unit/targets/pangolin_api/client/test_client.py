@@ -352,7 +352,7 @@ def test_a_resource_that_was_edited_in_the_dashboard_is_repaired(version: Versio
         bring(client, resource, wanted())
         row = server.store.resources[resource]
         names = ("sso", "name", "postAuthPath", "fullDomain")
-        assert [row[name] for name in names] == [True, HOST, "/start", HOST]
+        assert [row[name] for name in names] == [True, "mine", "/start", HOST]
 
 
 def test_a_conflict_of_the_marker_is_reported() -> None:
@@ -460,7 +460,7 @@ def test_a_resource_made_by_hand_keeps_all_that_is_not_asked_for(version: Versio
 
         bring(client, resource, wanted(sso=False))
 
-        ours = {**theirs, "name": HOST, "niceId": wanted().nice_id}
+        ours = {**theirs, "name": "By hand", "niceId": wanted().nice_id}
         fields = client.reader.fetch_bare_resource(resource).fields
         assert {name: fields[name] for name in ours} == ours
         assert (client.reader.fetch_credential_ids(resource, HOST), witness.violations) == (
