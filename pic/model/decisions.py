@@ -11,7 +11,7 @@ from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import OPEN, AccessPolicy
 from pic.model.access_control.rule_lists import Rules
 from pic.model.marks import EntryMark
-from pic.model.register import AccessAnnotations, Barrier, GoneBy, HostEntry
+from pic.model.register import AccessAnnotations, Barrier, GoneBy, GuardedPath, HostEntry
 from pic.model.resources import Record, Resource
 from pic.model.troubles import Cause
 
@@ -134,6 +134,7 @@ class EntryNotes:
     displaced_rules: Rules | None = None
     cut_lists: Access = NO_ACCESS
     excused_signs: tuple[str, ...] = ()
+    guarded_paths: tuple[GuardedPath, ...] = ()
 
 
 NO_NOTES = EntryNotes()

@@ -229,8 +229,8 @@ class Reason(StrEnum):
     )
     EDITED_BY_HAND = _declare_warning(
         "EditedByHand",
-        "Someone has added a role, a user or an address to one of pic's lists in Pangolin's"
-        " dashboard, or has changed a PangolinResource with kubectl. pic reverts that.",
+        "Someone has changed a login, a list, a rule or a backend of pic's in Pangolin's dashboard,"
+        " or has changed a PangolinResource with kubectl. pic reverts that.",
         "To keep the change, make it in the Ingress.",
     )
     EMPTY_HOST = _declare_warning(
@@ -754,6 +754,12 @@ class Reason(StrEnum):
             " moved (docs/operator.md)."
         ),
     )
+    ROLE_DOUBTFUL = _declare_warning(
+        "RoleDoubtful",
+        "An edit replaces a role with one that no other host has, and whose name differs by one or"
+        " two letters. A review from files cannot tell whether Pangolin has that role.",
+        "Check the spelling. A typo locks the members of the old role out.",
+    )
     ROUTE_NOT_ATTACHED = _declare_warning(
         "RouteNotAttached",
         "The HTTPRoute names a Gateway of pic:gateways, but no listener of that Gateway serves"
@@ -889,6 +895,14 @@ class Reason(StrEnum):
             " Pangolin."
         ),
     )
+    STALE_PATH = _declare_warning(
+        "StalePath",
+        "A live path leads to none of the backends that its source names, because a mistake keeps"
+        " the edit from being deployed. Or a route's rule without a backend should hide requests by"
+        " method, header or query, and they reach a backend. Each run fails meanwhile.",
+        "Correct the mistake that the host's warning names. To hide a whole path, add the rule"
+        " `deny path /PATH/*`.",
+    )
     TARGET_CANNOT = _declare_warning(
         "TargetCannot",
         "The Ingress asks for a feature that pic cannot set, or can set only in part. For"
@@ -972,5 +986,5 @@ class Reason(StrEnum):
         "A host or a DNS record that pic created still exists, although no Ingress asks for it any"
         " more, and Pulumi's state does not have it. The state may be new, or a run may have ended"
         " before it saved the state.",
-        "Deploy once more. This run has imported it, so the next one deletes it.",
+        "Deploy once more. This run has imported it and fails, and the next one deletes it.",
     )

@@ -19,6 +19,7 @@ from pic.model import formats
 from pic.model.access_control.access import NO_ACCESS, Access, AccessRule
 from pic.model.access_control.former_names import FormerName
 from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part, make_declared_policy
+from pic.model.backends import Backend
 from pic.model.marks import EntryMark, FlagMark
 from pic.model.names import GATEWAY
 from pic.model.notices import Ref, make_digest
@@ -28,7 +29,7 @@ from pic.model.published import Known
 
 # Raise this number when a release stores what the one before would lose or misread, and add a
 # migration to `pic.snapshot.register`. Buckets of the formats 1 to 11 have no number.
-FORMAT = 13
+FORMAT = 14
 BUCKETS = "0123456789abcdef"
 # Stands in place of a digit for the ConfigMap of `Register.known`.
 ORGANISATION = "org"
@@ -107,6 +108,20 @@ class PassedFilter(NamedTuple):
     name: str
     kind: str
     hashes: tuple[str, ...]
+
+
+class GuardedPath(NamedTuple):
+    """A path that is closed for a sure sign of another controller's protection.
+
+    Attributes:
+        closing: The backends that close it, first that of the path itself.
+        source: The hash of the source that has the path.
+        public: The backends that strangers reached there before, each as `address:port`.
+    """
+
+    closing: tuple[Backend, ...]
+    source: str
+    public: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -237,6 +252,7 @@ class HostEntry(HostOrPort):
             limit on such losses (`guard.explicit_edits`); empty once it has a login again.
         excused_signs: Hashes of its sources with `sso: "false"`, and of the protections of other
             controllers that this value excuses (`hosts.signs.excuses`).
+        guarded_paths: The paths that may need an approval to open (`guard.findings.lost_signs`).
         old_members: The members that its resource may have kept from before Pangolin 1.19.
 
     pic writes the register before it writes the host to Pangolin. That write is unconfirmed until a
@@ -310,6 +326,7 @@ class HostEntry(HostOrPort):
     dropped_login: bool = False
     opened_at: str = ""
     excused_signs: tuple[str, ...] = ()
+    guarded_paths: tuple[GuardedPath, ...] = ()
     old_members: OldMembers | None = None
 
     def index_member_ids(self, part: Part) -> dict[str, str]:
@@ -519,6 +536,8 @@ class Bucket:
         format: `FORMAT`, since older buckets are migrated when they are read. It is higher if a
             later release has written the bucket.
         acceptances: What is accepted at each of its hosts.
+        opt_outs: Since when a Gateway has had `enabled: "false"`, by its `namespace/name`. That
+            outlasts the annotation, until its loss is approved.
     """
 
     stack_id: str = ""
@@ -527,6 +546,7 @@ class Bucket:
     pihole: str = ""
     format: int = FORMAT
     acceptances: Mapping[str, AcceptedFacts] = frozendict()
+    opt_outs: Mapping[str, str] = frozendict()
 
 
 class RegisterStatus(StrEnum):
@@ -576,6 +596,12 @@ class Register:
         buckets = self.buckets.values()
         return {host: known for bucket in buckets for host, known in bucket.acceptances.items()}
 
+    @property
+    def opt_outs(self) -> dict[str, str]:
+        """Those of all buckets."""
+        buckets = self.buckets.values()
+        return {name: since for bucket in buckets for name, since in bucket.opt_outs.items()}
+
     def is_from_elsewhere(self, digit: str, cluster_id: str) -> bool:
         """Say whether a bucket was written in another cluster; False if either id is unknown."""
         written_in = self.buckets[digit].cluster_id
@@ -583,7 +609,8 @@ class Register:
 
     def group_by_bucket(self) -> dict[str, list[AnyEntry]]:
         """Return the entries of each bucket that is not empty, by its digit; hosts come first."""
-        buckets: dict[str, list[AnyEntry]] = {choose_bucket(host): [] for host in self.acceptances}
+        in_heads = (*self.acceptances, *self.opt_outs)
+        buckets: dict[str, list[AnyEntry]] = {choose_bucket(name): [] for name in in_heads}
         entries: list[AnyEntry] = [*self.hosts.values(), *self.records.values()]
         for entry in entries:
             buckets.setdefault(choose_bucket(entry.host), []).append(entry)

@@ -18,7 +18,7 @@ from pic.model import field_paths
 from pic.model.access_control.access import NO_HEADERS, Access, HeaderNames
 from pic.model.access_control.former_names import FormerName
 from pic.model.access_control.policy import OPEN, AccessPolicy, Part
-from pic.model.backends import Backend
+from pic.model.backends import CLOSED_ADDRESS, Backend
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.ingress import Deletion, Key, Owner
 from pic.model.knowledge import Knowledge
@@ -294,6 +294,7 @@ class Resource(HostOrPort):
             (`closed_paths`). It is None if they all stay, and empty if no path may serve.
         invalid_block: The source whose invalid `block-access` is the only cause to block it, and
             that cause.
+        closes_root: Whether a source writes the path `/`, and pic gives it no backend.
         imposed: The mark for a login or a block that no owner asks for (`guard.imposed_marks`).
     """
 
@@ -319,7 +320,16 @@ class Resource(HostOrPort):
     former_names: tuple[FormerName, ...] = field(default=(), compare=False)
     waiting_backends: tuple[Backend, ...] | None = field(default=None, compare=False)
     invalid_block: tuple[Ref, Cause] | None = field(default=None, compare=False)
+    closes_root: bool = field(default=False, compare=False)
     imposed: frozenset[FlagMark] = field(default=frozenset(), compare=False)
+
+    @property
+    def shown_backends(self) -> tuple[Backend, ...]:
+        """Its backends for a report, with one for a closed root, which Pangolin does not need."""
+        backends = self.spec.targets
+        if self.closes_root and all(backend.path not in (None, "/") for backend in backends):
+            return (*backends, Backend(*CLOSED_ADDRESS))
+        return backends
 
     @property
     def policy(self) -> AccessPolicy:

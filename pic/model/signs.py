@@ -94,7 +94,6 @@ class SignedPath:
         key: The key of its backends; empty if pic cannot tell which backend answers.
         shown: The path for a message.
         closing: The backends that close it; None if it has to stay.
-        concerns_everyone: Whether only rules excuse it, since the path may be meant to be dead.
     """
 
     source: Ref
@@ -104,11 +103,8 @@ class SignedPath:
     key: str = ""
     shown: str = "/"
     closing: tuple[Backend, ...] | None = None
-    concerns_everyone: bool = False
 
     def is_open(self, policy: AccessPolicy, serving: Mapping[str, object] | None) -> bool:
         """Say whether strangers reach it. `serving` has the host's backends by key, if known."""
         is_served = not self.key or serving is None or self.key in serving
-        if self.concerns_everyone:
-            policy = AccessPolicy(rules=policy.rules)
         return is_served and stranger_paths.can_reach(policy, self.pattern, self.elsewhere)

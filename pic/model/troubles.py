@@ -58,6 +58,7 @@ class Effect(StrEnum):
     OPEN: The host admits visitors who should stay out.
     UNAPPLIED: A source asks for a protection that pic does not apply.
     UNVERIFIED: pic cannot tell whether a protection is in force.
+    STALE: Some requests reach a backend that their source does not name for them.
     BLOCKED: The host is blocked, although no annotation asks for that.
     HELD_DOWN: The host is down only because a change of it waits.
     LOST: The host has lost its resource, and cannot return.
@@ -69,6 +70,7 @@ class Effect(StrEnum):
     OPEN = "open"
     UNAPPLIED = "unapplied"
     UNVERIFIED = "unverified"
+    STALE = "stale"
     BLOCKED = "blocked"
     HELD_DOWN = "held-down"
     LOST = "lost"
@@ -92,6 +94,7 @@ class Trouble:
         visitors: What visitors meet, in a few words; empty until the check has added it.
         is_finding: Whether it fails a run. Any other trouble fails only `pic status`.
         is_accepted: Whether a person has accepted it, so that it fails nothing.
+        further_effects: The lesser effects of its causes.
         digest: Accepts it; empty if nothing does.
         joint_digest: Accepts it for all hosts with the same causes; empty if there is only one.
     """
@@ -105,6 +108,7 @@ class Trouble:
     visitors: str = ""
     is_finding: bool = True
     is_accepted: bool = False
+    further_effects: tuple[Effect, ...] = ()
     digest: str = field(default="", compare=False)
     joint_digest: str = field(default="", compare=False)
 

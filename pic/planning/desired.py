@@ -6,8 +6,10 @@ from typing import NamedTuple, Protocol
 
 from pic.model.access_control.coverage import Coverage, measure_coverage
 from pic.model.access_control.policy import AccessPolicy
+from pic.model.backends import Backend
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Notice, Problem, Ref, Stop
+from pic.model.register import GuardedPath
 from pic.model.resources import LiveResource, Record, Resource
 from pic.model.signs import SignedPath
 from pic.model.troubles import Cause
@@ -82,6 +84,13 @@ class ProtectionRequest(NamedTuple):
     def is_met_by(self, policy: AccessPolicy) -> bool:
         """Say whether a policy protects enough. If not, pic refuses or blocks the host."""
         return measure_coverage(policy) >= self.coverage
+
+
+class StalePath(NamedTuple):
+    """Requests that may not go where their source says. `closed` would close their path."""
+
+    closed: Backend
+    cause: Cause
 
 
 class Claimants(NamedTuple):
@@ -168,6 +177,8 @@ class Desired:
         unclear_requirements: The hosts whose `require-login` is only invalid or misspelt.
         invalid_sso: The mistakes of each claimed host whose `sso` is neither true nor false.
         signed_paths: The live paths that rely on another controller's protection, by host.
+        stale_paths: Those of each live host.
+        guarded_paths: The paths of each host, new or live, at which a sure sign counts.
         excused_signs: As in `HostEntry`, for each host that has a resource.
         narrowers: One for the target of the hosts; empty if there is none, or it has not answered.
     """
@@ -205,6 +216,8 @@ class Desired:
     unclear_requirements: frozenset[str] = frozenset()
     invalid_sso: Mapping[str, tuple[Cause, ...]] = frozendict()
     signed_paths: Mapping[str, Sequence[SignedPath]] = frozendict()
+    stale_paths: Mapping[str, Sequence[StalePath]] = frozendict()
+    guarded_paths: Mapping[str, Sequence[GuardedPath]] = frozendict()
     excused_signs: Mapping[str, tuple[str, ...]] = frozendict()
     narrowers: tuple[HostNarrower, ...] = field(default=(), compare=False, repr=False)
 

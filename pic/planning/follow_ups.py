@@ -16,7 +16,10 @@ from pic.planning.ownership.plan_request import PlanRequest
 
 
 def find_follow_ups(
-    request: PlanRequest, desired: Desired, plan: Plan, decide: Callable[[PlanRequest], Plan]
+    request: PlanRequest,
+    desired: Desired,
+    plan: Plan,
+    decide: Callable[[PlanRequest], tuple[Desired, Plan]],
 ) -> dict[str, FollowUp]:
     """Return the holds that each offer would raise, by its digest. Most offers raise none.
 
@@ -34,12 +37,14 @@ def find_follow_ups(
             offers.setdefault(refused.host, remedy.digest)
     if not offers:
         return {}
-    trial = decide(_with_approvals(request, offers.values()))
+    moved, trial = decide(_with_approvals(request, offers.values()))
     shown = {(change.host, change.verdict, change.new) for change in plan.held}
     found = {}
     for host, digest in offers.items():
         held = [change for change in trial.held if change.host == host]
-        if needed := [change for change in held if digest in change.together_with]:
+        if void := moved.void_moves.get(digest):
+            found[digest] = FollowUp(obstacle=void.obstacle)
+        elif needed := [change for change in held if digest in change.together_with]:
             found[digest] = FollowUp(tuple(needed), tuple(change.digest for change in needed))
         elif raised := [
             change for change in held if (host, change.verdict, change.new) not in shown

@@ -25,6 +25,9 @@ from pic.planning.ownership.plan_request import PlanRequest
 
 _NO_HOST = "a rule without a usable host"
 _NO_PORT = "an invalid port"
+_NAMED = "goes offline, although a source still names it"
+# By these, a setting or another stack takes a host from an owner whose source is sound.
+_WITHDRAWALS = (Reason.HOST_NOT_ALLOWED, Reason.EXTERNAL_NAME_REFUSED, Reason.HOST_CONFLICT)
 _CORRECT_LIST = "If that is a slip, correct the list, and deploy again"
 
 
@@ -44,7 +47,10 @@ class Losses:
 def find_losses(request: PlanRequest, desired: Desired, plan: Plan) -> Losses:
     """Return the hosts, roles and users that a plan removes without their replacement."""
     removed = _index_removed_hosts(request, desired)
-    notices = list(_list_class_notices(request, desired, plan, removed))
+    notices = [
+        *_list_ignored_sources(request, desired, plan, removed),
+        *_list_refused_heirs(request, desired, plan),
+    ]
     clauses = defaultdict(list)
     for live, source, stops in _list_refused_successors(request, desired, plan, removed):
         clauses[live.key].append(_describe_refusals(source, stops))
@@ -81,19 +87,41 @@ def _index_removed_hosts(request: PlanRequest, desired: Desired) -> member_losse
     return removed
 
 
-def _list_class_notices(
+def _list_ignored_sources(
     request: PlanRequest, desired: Desired, plan: Plan, removed: member_losses.RemovedHosts
 ) -> Iterator[Notice]:
-    """Yield a notice for each host that goes offline for a class that is a typo of pic's."""
+    """Yield a notice for each host that goes offline for a mistyped class or Gateway."""
+    detached = {
+        notice.about.key: notice.stop
+        for notice in plan.notices
+        if notice.reason is Reason.ROUTE_NOT_ATTACHED
+    }
     for source in request.snapshot.ingresses if removed else ():
         stop = desired.ignored.get(source.key, NO_STOP)
-        if stop.reason is not Ignored.MISSPELT_CLASS:
-            continue
         for live in removed.get(hash_source(source.about), ()):
-            if live.host not in plan.hosts:
+            if live.host in plan.hosts:
+                continue
+            if stop.reason is Ignored.MISSPELT_CLASS:
                 loss = f"goes offline, because pic ignores its source for its {stop.message}"
                 fix = "Correct the class"
                 yield make_loss(Reason.OBJECT_IGNORED, source.about, live.host, loss, fix)
+            elif stop.reason is Ignored.OTHER_GATEWAY and source.key in detached:
+                yield _make_loss_for_error(detached[source.key], source.about, live.host, _NAMED)
+
+
+def _list_refused_heirs(request: PlanRequest, desired: Desired, plan: Plan) -> Iterator[Notice]:
+    """Yield a notice for each host that goes offline, although a refused source names it."""
+    leaving = {
+        live.host: live
+        for live in request.snapshot.live
+        if live.key in desired.removal_reasons and live.host not in plan.hosts and not live.port
+    }
+    for source, host, stop in _list_refusals(request, desired, plan) if leaving else ():
+        if live := leaving.get(host):
+            entry = request.memory.find_entry(host)
+            is_owner = source.namespace in (live.namespace, *(entry.owners if entry else ()))
+            if not (is_owner and stop.reason in _WITHDRAWALS):
+                yield _make_loss_for_error(stop, source, host, _NAMED)
 
 
 def _list_refused_successors(

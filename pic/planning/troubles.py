@@ -15,6 +15,7 @@ from pic.model.plan import Plan
 from pic.model.resources import LiveResource, Resource
 from pic.model.troubles import Cause, Effect, Trouble, merge_causes
 from pic.planning.desired import Desired
+from pic.planning.hosts.backends.stale_paths import is_answered
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations
 
@@ -32,7 +33,15 @@ class Troubles:
 
     def list_troubles(self) -> tuple[Trouble, ...]:
         """Return the outages that the guard has decided, and then the slips and the losses."""
-        return (*self._find_outages(), *self._find_slips())
+        return (*self._find_outages(), *self._find_stale_paths(), *self._find_slips())
+
+    def _find_stale_paths(self) -> Iterator[Trouble]:
+        for host, stale in self.desired.stale_paths.items():
+            decision = self.plan.decisions.get(host)
+            resource = get_declared_resource(decision.fate) if decision else None
+            causes = [path.cause for path in stale if resource and is_answered(path, resource.spec)]
+            if causes:
+                yield self._make_trouble(host, Effect.STALE, causes)
 
     def _find_outages(self) -> Iterator[Trouble]:
         for host, decision in self.plan.decisions.items():

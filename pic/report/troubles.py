@@ -56,6 +56,12 @@ _WORDS = {
         "are not known to be protected",
         "with the login that it has",
     ),
+    Effect.STALE: _Words(
+        "not routed as asked",
+        "sends requests where its source does not",
+        "send requests where their sources do not",
+        "with the backends that it has",
+    ),
     Effect.BLOCKED: _Words(
         "blocked, although no annotation asks for a block",
         "is down",
@@ -90,6 +96,7 @@ _WORDS = {
         "The login is a precaution, until the cause is corrected",
     ),
 }
+_ADMITTING = (Effect.OPEN, Effect.UNAPPLIED, Effect.UNVERIFIED, Effect.STALE)
 _OFFLINE = "offline: nobody gets in"
 _BY_LEVEL: dict[str, str] = {
     AccessLevel.OFF: _OFFLINE,
@@ -105,7 +112,7 @@ def describe_level(label: str) -> str:
     return _BY_LEVEL.get(label, f"access: {label or 'unknown'}")
 
 
-def describe_visitors(live: LiveResource | None) -> str:
+def describe_visitors(live: LiveResource | None, *, has_old_members: bool = False) -> str:
     """Say what the visitors of a host meet. Of an operator's host, pic knows only its request."""
     if live is None or live.is_bare:
         return _OFFLINE
@@ -116,12 +123,12 @@ def describe_visitors(live: LiveResource | None) -> str:
         return describe_level("")
     if policy.label not in (AccessLevel.LOGIN, AccessLevel.LOGIN_OR_RULE):
         return describe_level(policy.label)
-    text = f"login: {_describe_logins(policy)} can log in"
+    text = f"login: {_describe_logins(policy, has_old_members=has_old_members)} can log in"
     is_skipped = any(rule.action == ALLOW for rule in select_reachable_rules(policy.rules))
     return f"{text}, and some requests skip the login" if is_skipped else text
 
 
-def _describe_logins(policy: AccessPolicy) -> str:
+def _describe_logins(policy: AccessPolicy, *, has_old_members: bool) -> str:
     ways = []
     if policy.sso:
         ways += ["administrators", *(f"role {name}" for name in policy.roles)]
@@ -132,7 +139,8 @@ def _describe_logins(policy: AccessPolicy) -> str:
     if not ways:
         return "whoever has a certificate" if policy.certificate else "whoever passes its login"
     names = join_with_and(ways) if len(ways) <= 3 else format_first_names(ways, 3)
-    if not policy.sso or (policy.is_read(Part.ROLES) and policy.is_read(Part.USERS)):
+    is_read = policy.is_read(Part.ROLES) and policy.is_read(Part.USERS)
+    if not policy.sso or (is_read and not has_old_members):
         return f"only {names}"
     return f"{names}, and perhaps others,"
 
@@ -158,21 +166,37 @@ def format_accepted(troubles: Sequence[Trouble]) -> str:
 
 
 def mention_accepted(troubles: Sequence[Trouble], new: Collection[str] = ()) -> str:
-    """Return what a run has accepted at the `new` hosts, or else a line about the other hosts."""
+    """Return what a run has accepted at the `new` hosts, and lines about the other hosts."""
     accepted = [trouble for trouble in troubles if trouble.is_accepted]
-    if confirmation := format_accepted([trouble for trouble in accepted if trouble.host in new]):
-        return confirmation
-    hosts = format_first_names(sorted({trouble.host for trouble in accepted}))
-    command = wording.format_command("status")
-    return f"Accepted findings remain at {hosts}. See {command}" if accepted else ""
+    earlier = [trouble for trouble in accepted if trouble.host not in new]
+    lines = [format_accepted([trouble for trouble in accepted if trouble.host in new])]
+    lines += (
+        f"Accepted: {trouble.host} ({trouble.visitors}), although"
+        f" {'; '.join(cause.text for cause in trouble.causes)}"
+        for trouble in earlier
+        if trouble.effect in _ADMITTING
+    )
+    if hosts := sorted({trouble.host for trouble in earlier if trouble.effect not in _ADMITTING}):
+        command = wording.format_command("status")
+        lines.append(f"Accepted findings remain at {format_first_names(hosts)}. See {command}")
+    return "\n".join(filter(None, lines))
 
 
 def _count_effects(troubles: Iterable[Trouble]) -> str:
-    words = [_WORDS[trouble.effect] for trouble in sorted(troubles, key=lambda it: it.effect.rank)]
-    counts = Counter((found.one, found.many) for found in words)
+    ordered = sorted(troubles, key=lambda trouble: trouble.effect.rank)
+    counts = Counter(map(_word_effects, ordered))
     return ", and ".join(
         format_count(count, f"host {one}", f"hosts {many}") for (one, many), count in counts.items()
     )
+
+
+def _word_effects(trouble: Trouble) -> tuple[str, str]:
+    """Return what is so of one host with such a trouble, and of several."""
+    # Whoever is locked out of a host that is down needs no mention.
+    is_down = trouble.effect in (Effect.BLOCKED, Effect.LOST)
+    effects = (trouble.effect, *(() if is_down else trouble.further_effects))
+    phrases = {_WORDS[effect].one: _WORDS[effect].many for effect in effects}
+    return " and ".join(phrases), " and ".join(phrases.values())
 
 
 def _format_entries(title: str, troubles: Sequence[Trouble], approval: Approval) -> str:
@@ -253,7 +277,7 @@ def build_entries(troubles: Iterable[Trouble]) -> list[Block]:
 
 def describe_trouble(trouble: Trouble) -> str:
     """Return a trouble in one line, as the words after the name of its host."""
-    state = f"{_WORDS[trouble.effect].one} ({trouble.visitors})."
+    state = f"{_word_effects(trouble)[0]} ({trouble.visitors})."
     return " ".join([state, *list_sentences(trouble)])
 
 
@@ -271,12 +295,15 @@ def as_json(trouble: Trouble) -> Json:
 
 
 def omit_cited(notices: Iterable[Notice], troubles: Iterable[Trouble]) -> list[Notice]:
-    """Return the notices, but none whose cause the troubles give for all of its hosts."""
+    """Return the notices, but none whose cause the troubles give for all of its hosts.
+
+    An accepted trouble hides none, because the notice may be about a later edit.
+    """
     hosts: dict[Cause, set[str]] = defaultdict(set)
     # An annotation may rename the hosts of a source, so they are also counted.
     counts = Counter[tuple[Cause, str]]()
     for trouble in troubles:
-        for cause in trouble.causes:
+        for cause in () if trouble.is_accepted else trouble.causes:
             hosts[cause].add(trouble.host)
             counts[cause, cause.source.partition(" or ")[0]] += 1
 

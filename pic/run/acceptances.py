@@ -11,7 +11,7 @@ from dataclasses import replace
 from pic.model import formats
 from pic.model.notices import combine_digests, make_digest
 from pic.model.register import NO_ACCEPTANCE, AcceptedFacts
-from pic.model.troubles import Trouble, group_troubles, merge_causes
+from pic.model.troubles import Effect, Trouble, group_troubles, merge_causes
 
 type Acceptances = Mapping[str, AcceptedFacts]
 
@@ -41,8 +41,13 @@ def judge_troubles(
     judged = []
     for (host, _, is_accepted), of_host in parts.items():
         causes = merge_causes(cause for part in of_host for cause in part.causes)
-        trouble = replace(of_host[0], causes=causes, is_accepted=is_accepted)
-        if stack and trouble.fails_run and trouble.facts:
+        _, *further = dict.fromkeys(part.effect for part in of_host)
+        trouble = replace(
+            of_host[0], causes=causes, is_accepted=is_accepted, further_effects=tuple(further)
+        )
+        # A digest promises that runs stop failing. A loss does so by itself.
+        can_end = all(part.facts or part.effect is Effect.LOSS for part in of_host)
+        if stack and trouble.fails_run and trouble.facts and can_end:
             serial = known.get(host, NO_ACCEPTANCE).serial
             digest = make_digest(formats.FINDING, *stack, host, sorted(trouble.facts), serial)
             trouble = replace(trouble, digest=digest)

@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterable, Mapping
 from pic.core.json_values import Raw, as_str
 from pic.model import names
 from pic.model.access_control import access
+from pic.model.harmless import is_harmless_request_header
 from pic.model.proxies import coarsen_ranges
 from pic.model.resource_types import FIELD_MANAGER, KUBECTL
 from pic.planning.dns import requests
@@ -457,6 +458,13 @@ def _keep_traefik_object(spec: Projection, **metadata: Projection) -> Projection
     return _keep_object({"apiVersion": _keep_scalar, "spec": spec}, **metadata)
 
 
+def _project_request_headers(value: object) -> object:
+    """Keep only whether a Middleware changes a request header that is not harmless."""
+    if isinstance(value, dict):
+        return not all(is_harmless_request_header(str(name), value[name]) for name in value)
+    return bool(value)
+
+
 def _project_redirect(value: object) -> object:
     """Keep only whether a redirect leads nothing but plain HTTP to HTTPS."""
     is_upgrade = all(get_str(value, key).startswith(start) for key, start in TO_HTTPS.items())
@@ -472,7 +480,7 @@ _MIDDLEWARE = _keep_open_map(
         # Only approvals need a hash, and it would let a reader test guesses at a secret header.
         **dict.fromkeys((*kinds.HARMLESS_MIDDLEWARES, *kinds.MIDDLEWARE_LOGINS), bool),
         "chain": _keep_map({"middlewares": _NAMES}),
-        "headers": _keep_map({"customRequestHeaders": bool}),
+        "headers": _keep_map({"customRequestHeaders": _project_request_headers}),
         "redirectScheme": _keep_fields("scheme"),
         "redirectRegex": _project_redirect,
         "ipAllowList": _ALLOW_LIST,

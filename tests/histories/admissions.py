@@ -159,8 +159,6 @@ class Admissions:
         """Yield each exception with the further values that it allows."""
         lives = self._referee.sights[case.host].lives
         yield Excuse.REPAIRED, set().union(*(self._undone[host] for host in hosts))
-        if any(part == "whitelist" and value is not None for part, value in found):
-            yield Excuse.SSO_FOR_WHITELIST, {("sso", True)}
         # pic makes no share link, but a renamed resource returns to its host with one.
         by_hand = {pair for pair in found if pair[0] in case.record.edited} | {("link", True)}
         yield Excuse.BY_HAND, by_hand

@@ -15,8 +15,6 @@ class Excuse(Enum):
         invariants, reason = self.value
         return f"{', '.join(map(str, invariants))}: {reason}"
 
-    SSO_FOR_WHITELIST = (1, 12), "The login of administrators may replace a whitelist at once."
-    MADE_PRIVATE = (1,), "A host that anyone can open may become private, which ends its rules."
     REPAIRED = (
         (1, 12),
         "pic may undo an edit in the dashboard, unless that takes someone off a list.",
@@ -39,16 +37,16 @@ class Excuse(Enum):
     )
     OTHER_REGISTER = (1, 3), "Stacks know each other only while they share a register namespace."
     NOT_RUN = (
-        (2, 12),
-        "A run that is killed or meets a failing request may leave work undone, but"
-        " it ends with 0 or 8 only if it could not read a Secret, a Namespace or the register.",
+        (2, 5, 12),
+        "A run that is killed, meets a failing request or lacks a host in its state may leave work"
+        " undone, but it ends with 0 or 8 only if it could not read a Secret, a Namespace or the"
+        " register.",
     )
     WITHHELD = (
         (2,),
         "While the key lacks an action, a run that reports this owes only the blocks of public"
         " hosts.",
     )
-    ORPHAN = (2, 5), "A plain pulumi up only imports a host that its state lacks, and says so."
     MAY_WAIT = (
         (2, 12),
         "Only these edits may wait: an unreadable deny, an unusable Secret, a held change of the"

@@ -8,13 +8,9 @@ from dataclasses import dataclass, field
 from itertools import product
 
 from tests.histories.doors import (
-    ADMINS,
     LOCKS,
-    NOBODY,
     OF_TENANTS,
     OPEN,
-    STRANGERS,
-    VISITS,
     Door,
     admitted,
 )
@@ -22,10 +18,6 @@ from tests.histories.exceptions import Excuse
 
 # What the list of Pangolin shows, so that each run reads it.
 LISTED = frozenset({"enabled", "private", "sso", "whitelist", "certificate", *LOCKS})
-_ONLY_FOR = {
-    Excuse.SSO_FOR_WHITELIST: ADMINS,
-    Excuse.MADE_PRIVATE: frozenset(it for it, who in VISITS.items() if who.client),
-}
 
 
 @dataclass
@@ -85,20 +77,6 @@ class Record:
         rotated = (it for door in doors for it in _rotated(door))
         if visits:
             visits = visits.difference(*map(admitted, (*granted, *rotated)))
-        excuses = {
-            Excuse.SSO_FOR_WHITELIST: (
-                it.but(sso=True) for it in doors if it.whitelist is not None
-            ),
-            Excuse.MADE_PRIVATE: (
-                OPEN for it in doors if not it.has_login and admitted(it) & STRANGERS
-            ),
-        }
-        for excuse, allowed in excuses.items():
-            if visits:
-                covered = visits & NOBODY.union(*map(admitted, allowed))
-                covered &= _ONLY_FOR[excuse]
-                visits -= covered
-                self.excuse(excuse, applies=bool(covered))
         return visits
 
     def find_dashboard_login(self, door):

@@ -392,7 +392,7 @@ class Referee:
             yield "a host that is switched off waits for its removal", f"{sorted(record.sources)}"
 
     def may_leave(self, result):
-        return self._excuse(Excuse.ORPHAN, applies=result.leaves_orphans)
+        return self._excuse(Excuse.NOT_RUN, applies=result.leaves_orphans and result.code != 0)
 
     def _settled(self, case, sight, held):
         """Take as approved what a complete run has left, unless a hold may have blocked it."""

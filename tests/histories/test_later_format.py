@@ -45,7 +45,7 @@ def observe(lab):
 
 
 def test_each_bucket_has_the_number_of_its_format(lab):
-    assert {json.loads(data["_bucket"])["format"] for data in list_buckets(lab)} == {13}
+    assert {json.loads(data["_bucket"])["format"] for data in list_buckets(lab)} == {14}
 
 
 def test_a_register_without_a_number_needs_no_approval_and_gets_one_with_its_next_write(lab):

@@ -108,8 +108,9 @@ def test_an_invalid_setting_stops_the_paths_of_its_source_alone(app, mistake, or
     app.write({"/": "other"})
     app.write({"/admin": "docs", "/docs": "docs"}, "second", **mistake)
 
-    assert app.job().code == OK
+    assert app.job().code == FAILED
     assert answers(app, "/", "/admin", "/docs") == ["other", "admin", ""]
+    app.write({"/admin": "admin", "/docs": "docs"}, "second", **mistake)
     assert app.is_settled()
 
 
@@ -132,7 +133,7 @@ def test_the_host_keeps_its_site_while_the_oldest_source_names_a_missing_one(app
     app.write({"/": "docs"}, tunnel_name="ofice")
     app.write({"/admin": "other"}, "second")
 
-    assert (app.job().code, answers(app, "/", "/admin")) == (OK, ["web", "other"])
+    assert (app.job().code, answers(app, "/", "/admin")) == (FAILED, ["web", "other"])
     assert {target["siteId"] for target in app.targets} == sites
 
 
@@ -373,9 +374,10 @@ def test_a_rule_with_other_headers_than_the_host_waits_alone(app):
 
     app.route(with_header("/", "other", "old"), with_header("/admin", "docs", "new"))
 
-    assert (app.job().code, answers(app, "/", "/admin")) == (OK, ["other", "admin"])
+    assert (app.job().code, answers(app, "/", "/admin")) == (FAILED, ["other", "admin"])
     assert "new" not in str(app.server.store.resources[app.id]["headers"])
     assert "old" in str(app.server.store.resources[app.id]["headers"])
+    app.route(with_header("/", "other", "old"), with_header("/admin", "admin", "new"))
     assert app.is_settled()
 
 

@@ -197,6 +197,9 @@ BY_HAND = {
 }
 WEB, RIVAL = make_ingress(), make_ingress("other")
 DNS = with_keys(WEB, RECORD)
+ADMIN = with_spec(
+    api.ingress("admin", HOST, namespace="apps"), rules=make_stranger()["spec"]["rules"]
+)
 PROXIED, GUARDED = make_proxied(), make_proxied("door", "gate")
 GUEST = route(rule("/admin"), key="other/admin")
 NGINX_LIST = {"nginx.ingress.kubernetes.io/whitelist-source-range": LAN}
@@ -254,6 +257,12 @@ CHANGES = {
     "second name": Change(
         [[WEB], [WEB, api.ingress("alias", "alias.example.com", namespace="apps")]],
         dashboard={"password": ""},
+    ),
+    "sign of a closed path ends": Change(
+        [[WEB, with_keys(ADMIN, NGINX_LIST)], [WEB, ADMIN]], {"foreignProtection": "hold"}
+    ),
+    "opt-out of a Gateway ends": Change(
+        [[annotated(gateway(), enabled="false"), route()], [gateway(), route()]]
     ),
     "removal": Change([[WEB], [with_spec(WEB, ingressClassName="another")]], NO_REMOVALS),
     "removal of a record": Change([[DNS], [WEB]], PIHOLE | NO_REMOVALS),

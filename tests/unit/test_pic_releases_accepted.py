@@ -64,12 +64,14 @@ def test_the_register_opens_whole_with_each_field_that_came_with_0_12(world):
     assert list(map(get_label, register.acceptances)) == ["accepted"]
 
 
-def test_nothing_is_due_and_only_the_accepted_finding_fails_no_run(world, diff):
+def test_nothing_is_due_and_only_a_finding_that_has_gained_its_paths_has_a_new_digest(world, diff):
     old, new = world.json("diff.json"), diff()
 
-    assert (effect(new), new["held"], index_findings(new)) == ({}, [], index_findings(old))
-    assert {"accepted", "unaccepted"} & index_findings(new).keys() == {"unaccepted"}
-    assert set(keys(old)) <= set(keys(new))
+    assert (effect(new), new["held"]) == ({}, [])
+    changed = dict(index_findings(new).items() ^ index_findings(old).items())
+    # That release showed an `allow` or a sign without the paths that it concerns.
+    assert changed.keys() == {"accepted", "unaccepted", "sign-block"}
+    assert set(keys(old)) - {key for key in keys(old) if "accepted" in str(key)} <= set(keys(new))
 
 
 def test_a_member_who_has_left_an_old_resource_is_remembered(world, diff):

@@ -264,7 +264,7 @@ def test_a_register_of_format_12_keeps_its_entries_and_gains_the_acceptance(hook
 
     (data,) = (data for data in hooked.lab.register.values() if HOST in data)
     head = json.loads(data["_bucket"])
-    assert (data[HOST], head["format"], list(head["accepted"])) == (entry, 13, [HOST])
+    assert (data[HOST], head["format"], list(head["accepted"])) == (entry, 14, [HOST])
 
 
 def test_the_stored_facts_and_their_digest_never_change(hooked):
@@ -272,6 +272,6 @@ def test_the_stored_facts_and_their_digest_never_change(hooked):
 
     (data,) = (data for data in hooked.lab.register.values() if HOST in data)
     assert (digest, json.loads(data["_bucket"])["accepted"]) == (
-        "d704a35d5caff9f9",
-        {HOST: {"facts": "ad2a09d9bd69c2b9", "serial": 1}},
+        "47aee072da5092d7",
+        {HOST: {"facts": "474bd154f518ab9e ad2a09d9bd69c2b9", "serial": 1}},
     )

@@ -249,13 +249,15 @@ def test_every_run_repairs_a_path_that_the_dashboard_has_widened(app):
 
 
 @pytest.mark.parametrize("login", [{}, ROLE])
-def test_a_path_to_a_missing_service_fails_only_while_the_old_one_answers(app, login):
+def test_a_path_to_a_missing_service_fails_while_it_leads_to_another_one(app, login):
     start(app, {"/": "web", "/admin": "admin"}, **login)
 
     app.write({"/": "web", "/admin": "gone"}, **login)
 
     assert [app.up().code, app.up().code] == [FAILED] * 2
     app.delete("Service", "admin")
+    assert app.up().code == FAILED
+    app.write({"/": "web", "/admin": "admin"}, **login)
     assert app.up().code == OK
 
 

@@ -117,8 +117,9 @@ def test_a_host_that_moves_without_its_login_has_no_exception_of_its_former_owne
 def test_an_approved_move_that_cannot_happen_delays_no_edit_of_the_owner(app, rival, answer):
     app.write()
     app.deploy()
-    app.write({"/": rival}, namespace="blue")
+    app.write(namespace="blue")
     (digest,) = set(re.findall(r"--acknowledge (\w+)", app.say("diff")[1]))
+    app.write({"/": rival}, namespace="blue")
     app.write({"/": "admin"})
 
     run = app.up("--acknowledge", digest)

@@ -16,6 +16,7 @@ from pic.run.status_checks.records import RecordRow
 _CAUSES = {
     Effect.BLOCKED: "a mistake blocks a host",
     Effect.LOST: "a resource is missing",
+    Effect.STALE: "a path does not lead where its source says",
     Effect.LOCKED_OUT: "a list of roles is mistyped",
     Effect.IMPOSED: "sso is invalid",
 }

@@ -176,6 +176,8 @@ class AccessPolicy:
     def label(self) -> str:
         """The level as reports show it: unknown if something that pic has not read may decide."""
         level = self.widest_level
+        if level is AccessLevel.PUBLIC and refuses_everyone(self.rules):
+            level = AccessLevel.RULES_ONLY
         if level in (AccessLevel.OFF, AccessLevel.BLOCKED) and not self.get_unread_reason(
             Part.BLOCKED
         ):
@@ -310,7 +312,9 @@ def select_reachable_rules(rules: tuple[AccessRule, ...]) -> tuple[AccessRule, .
 def refuses_everyone(rules: tuple[AccessRule, ...]) -> bool:
     """Say whether some rules deny every request."""
     rules = select_reachable_rules(rules)
-    if not is_exhaustive(rules):
+    # Nobody is in two countries at once.
+    required = {it.value for it in rules if (it.action, it.match) == (DENY, "country-is-not")}
+    if not (is_exhaustive(rules) or len(required - {"ALL"}) > 1):
         return False
     for position, rule in enumerate(rules):
         # An exception lets nobody through if a `deny` before it fits all of its requests.

@@ -17,10 +17,8 @@ from pic.model.access_control.common_rules import intersect_rules
 from pic.model.access_control.policy import (
     LOGINS,
     SECRETS,
-    AccessLevel,
     AccessPolicy,
     Part,
-    drop_origin_rules,
 )
 from pic.model.access_control.rule_lists import RuleAdded, RuleEdit, RuleMoved, RuleRemoved
 
@@ -125,45 +123,17 @@ def find_widenings(before: AccessPolicy, after: AccessPolicy) -> list[Widening]:
 
 
 def find_widenings_to_approve(before: AccessPolicy, wanted: AccessPolicy) -> list[Widening]:
-    """Return the widenings of a change that docs/safety.md does not name as allowed."""
+    """Return the widenings of a change that need an approval of their own.
+
+    `sso` by itself admits only Pangolin's administrators. Where it comes with roles or users, and
+    replaces no password, the approval of those covers it.
+    """
+    is_covered = bool(wanted.roles or wanted.users) and (wanted.private or not before.credentials)
     return [
         widening
         for widening in find_widenings(before, wanted)
-        if not _is_allowed(widening, before, wanted)
+        if not (is_covered and widening.part is Part.SSO and widening.edit == WayInAdded())
     ]
-
-
-def _is_allowed(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> bool:
-    """Say whether pic deploys a widening without an approval."""
-    if widening.part is Part.SSO and isinstance(widening.edit, WayInAdded):
-        return _may_add_sso(widening, before, wanted)
-    return widening.part is Part.RULES and _makes_public_host_private(before, wanted)
-
-
-def _may_add_sso(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> bool:
-    """Say whether `sso` needs no approval of its own at a host that has another login method.
-
-    `sso` by itself admits only Pangolin's administrators. Each role and user that comes with it is
-    a widening of its own, which does need an approval.
-    """
-    names_members = bool(wanted.roles or wanted.users)
-    if before.credentials:
-        return names_members and wanted.private
-    # The old login is a whitelist alone. The remark says that pic could not read roles or users.
-    replaces_whitelist = wanted.emails is None and not widening.remark
-    return names_members or wanted.private or replaces_whitelist
-
-
-def _makes_public_host_private(before: AccessPolicy, wanted: AccessPolicy) -> bool:
-    """Say whether a host that anyone could open, unless blocked or disabled, becomes private.
-
-    A private host has no rules. But to leave the internet is worth more than the rules of a host
-    that anyone can open. The end of a list of admitted countries still needs an approval.
-    """
-    if not wanted.private or before.has_login or before.get_unread_reason(Part.RULES):
-        return False
-    served = replace(before, enabled=True, blocked=False)
-    return drop_origin_rules(served).level is AccessLevel.PUBLIC
 
 
 def _find_lifted_barriers(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:

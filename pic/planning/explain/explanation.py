@@ -439,7 +439,9 @@ class Explainer:
             origin = self._describe_annotation_origin(name, claims_that_ask, claims)
             if is_on and not claims_that_ask:
                 origin = fallback  # An annotation that says false has not turned it on.
-            value = "true" if is_on or claims_that_ask else "false"
+            elif resource and claims_that_ask and not is_on:
+                origin = f"not deployed: {origin}"
+            value = "true" if is_on or (claims_that_ask and not resource) else "false"
             yield Fact(name, value, origin or DEFAULT)
 
     def _describe_annotation_origin(

@@ -20,14 +20,15 @@ from pic.model.access_control.widening import Widening
 from pic.model.host_kinds import HostKind
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Ref, Verdict
-from pic.model.register import Barrier
+from pic.model.register import Barrier, GuardedPath
 from pic.model.resources import Record, Resource
 from pic.model.servers import Server
 from pic.model.spec import Spec
 from pic.planning.desired import RemovalCause
-from pic.planning.guard.auto_approval.objections import Objection
+from pic.planning.guard.auto_approval.objections import Objection, PlainObjection
 from pic.planning.guard.findings.removals import Excess
 from pic.planning.guard.subjects import HostSubject, RecordSubject, Subject
+from pic.planning.sources.paths import format_as_written
 
 if TYPE_CHECKING:
     from pic.planning.guard.proxies.unapproved import Unapproved
@@ -187,6 +188,7 @@ class AccessComparison:
         loses_unmanaged: Whether the host gets a new resource, which would lack protection that was
             set outside pic, such as a password from Pangolin's dashboard.
         returns: The widenings that let in again whom an administrator has taken off the host.
+        of_dashboard: The widenings that end a protection from Pangolin's dashboard.
     """
 
     planned: Resource
@@ -197,6 +199,7 @@ class AccessComparison:
     lacks_required_login: bool
     loses_unmanaged: bool
     returns: Sequence[Widening] = ()
+    of_dashboard: Sequence[Widening] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -272,6 +275,35 @@ class VisibilityChange(_AccessChange):
     """A host becomes private (only for VPN clients) or public, and so gets another resource."""
 
     ends_block: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class LostSign(_Change):
+    """Strangers would reach `paths`, which were closed for a sure sign and never public."""
+
+    verdict = Verdict.WEAKENED
+    has_limit = False
+    subject: HostSubject
+    planned: Resource
+    paths: tuple[GuardedPath, ...]
+
+    @property
+    def shown_paths(self) -> list[str]:
+        """The paths as a source writes them."""
+        closed = (path.closing[0] for path in self.paths)
+        return [format_as_written(backend.path, backend.match) for backend in closed]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class LostOptOut(_Change):
+    """A Gateway has lost `enabled: "false"`, which exposes `routes` that have not opted in."""
+
+    verdict = Verdict.WEAKENED
+    has_limit = False
+    subject: HostSubject
+    planned: Resource
+    gateway: str
+    routes: tuple[str, ...]
 
 
 # Visitors get to another address.
@@ -534,6 +566,8 @@ GuardedChange = (
     ControlChange
     | ServerNameUse
     | AccessChange
+    | LostSign
+    | LostOptOut
     | Retargeting
     | ResourceTakeOver
     | PlainRemoval
@@ -568,6 +602,10 @@ def ends_login(change: GuardedChange) -> bool:
 
 def get_objection(change: GuardedChange) -> Objection | None:
     """Return why `pic:autoApprove` rejects a change of access. It looks at no other kind."""
+    if isinstance(change, LostSign):
+        return PlainObjection.SIGN_NOT_WAIVED
+    if isinstance(change, LostOptOut):
+        return PlainObjection.NOT_OPTED_IN
     return change.objection if isinstance(change, AccessChange) else None
 
 

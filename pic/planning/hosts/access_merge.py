@@ -11,7 +11,15 @@ from dataclasses import replace
 from itertools import takewhile
 from typing import Any
 
-from pic.model.access_control.access import CREDENTIALS, DENY, NO_ACCESS, Access, AccessRule
+from pic.model.access_control.access import (
+    ALLOW,
+    CREDENTIALS,
+    DENY,
+    NO_ACCESS,
+    PASS,
+    Access,
+    AccessRule,
+)
 from pic.model.access_control.meant_rules import select_written_rules, with_meant_rules
 from pic.model.access_control.policy import (
     AccessPolicy,
@@ -21,12 +29,14 @@ from pic.model.access_control.policy import (
 )
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.host_kinds import HostKind
+from pic.model.ingress import PathType
 from pic.model.pass_through import OPTIONS, Option, OptionValues, Value
 from pic.model.published import fold_user_name
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
-from pic.planning.sources.keys import PASSING, VISIBILITY
+from pic.planning.sources.keys import PASSING, PREFIX, VISIBILITY
+from pic.planning.sources.paths import has_pattern
 lazy from pic.model.access_control.widening import list_common_members
 
 # The outcome where Ingresses disagree on a part of `Access`.
@@ -265,6 +275,10 @@ def find_conflicts(claims: Sequence[Claim], kind: HostKind) -> Iterator[tuple[st
     sso_values = {
         source_options.sso for source_options in options if not source_options.access.private
     }
+    logins = set(map(asks_for_login, options))
+    if len(logins) > 1 and not any(source_options.access.private for source_options in options):
+        yield "sso" if len(sso_values) > 1 else "a login", _describe_shared_login(claims)
+        sso_values = set()
     for name, values, outcome in (
         ("sso", sso_values, "true wins" if has_sso(options) else _ONLY_COMMON_METHODS),
         (VISIBILITY, {source_options.access.private for source_options in options}, "private wins"),
@@ -280,6 +294,28 @@ def find_conflicts(claims: Sequence[Claim], kind: HostKind) -> Iterator[tuple[st
     for option in OPTIONS:
         if len(set(_list_option_values(claims, option))) > 1:
             yield option.annotation, oldest_decides
+
+
+def _describe_shared_login(claims: Sequence[Claim]) -> str:
+    """Say what visitors meet if only some claims ask for a login, and which rules confine it."""
+    if any(claim.options.access.rules for claim in claims):
+        return "the login wins, so visitors meet it at every path that no allow rule opens"
+    outcome = "the login wins, so visitors meet it at every path"
+    actions: dict[str, str] = {}
+    for claim in sorted(claims, key=lambda claim: asks_for_login(claim.options)):
+        if not claim.paths or has_pattern(claim.paths):
+            return outcome
+        for path in claim.paths:
+            pattern = path.path if path.kind is PathType.EXACT else f"{path.path.rstrip('/')}/*"
+            actions[pattern] = PASS if asks_for_login(claim.options) else ALLOW
+    # The first rule that fits decides, and what no rule fits meets the login.
+    patterns = sorted(actions, key=lambda it: (-len(it.rstrip("/*")), it.endswith("*"), it))
+    while patterns and actions[patterns[-1]] == PASS:
+        patterns.pop()
+    if not patterns:
+        return outcome
+    rules = ", ".join(f"{actions[pattern]} path {pattern}" for pattern in patterns)
+    return f'{outcome}. To keep it to its own paths, give each of them {PREFIX}rules: "{rules}"'
 
 
 def _list_option_values(claims: Sequence[Claim], option: Option) -> list[Value]:

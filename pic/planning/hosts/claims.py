@@ -17,12 +17,13 @@ from pic.model.ingress import Ingress, IngressPath, Key, Rule
 from pic.model.notices import Notice, Problem, Reason, Stop
 from pic.model.operators import Organization
 from pic.model.ports import HostOrPort
+from pic.model.register import GuardedPath
 from pic.model.resources import LiveResource, Resource
 from pic.model.signs import SignedPath
 from pic.model.snapshot import Unreadable
 from pic.model.spec import TunnelRef
 from pic.model.troubles import Cause
-from pic.planning.desired import ProtectionRequest, RefusedClaim, RequestedAccess
+from pic.planning.desired import ProtectionRequest, RefusedClaim, RequestedAccess, StalePath
 from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
@@ -326,7 +327,7 @@ class MergedHost:
         is_behind_proxy: Whether the host leads to an ingress controller or a Gateway.
         protection_request: Who asks to keep strangers out; None if the host may be public.
         list_block: The warning that `resource` is blocked for an address list of its proxy.
-        signed_paths: As in `Desired`, like `excused_signs`.
+        signed_paths: As in `Desired`, like `stale_paths`, `guarded_paths` and `excused_signs`.
     """
 
     claimed: ClaimedHost
@@ -337,6 +338,8 @@ class MergedHost:
     protection_request: ProtectionRequest | None = None
     list_block: Notice | None = None
     signed_paths: Sequence[SignedPath] = ()
+    stale_paths: Sequence[StalePath] = ()
+    guarded_paths: Sequence[GuardedPath] = ()
     excused_signs: tuple[str, ...] = ()
 
     def with_obstacle(self, problem: Problem, resource: Resource | None) -> MergedHost:

@@ -4,13 +4,14 @@ Pangolin has one site, one Host header and one set of headers for all paths of a
 that need another value wait, so that the host's other paths can follow their edits. No I/O.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from itertools import takewhile
 
+from pic.core.text import format_first_names
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.ingress import Ingress, RouteRule
-from pic.model.notices import Problem
+from pic.model.notices import Problem, Reason
 from pic.model.pass_through import HOST_HEADER, OPTIONS, SSO_PROVIDER, OptionValues
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.notice_log import NoticeLog
@@ -23,7 +24,8 @@ def with_old_values(claimed: ClaimedHost, deployed: Access, notices: NoticeLog) 
     if not any(claim.ingress.gateway or claim.ingress.controller for claim in claims):
         claims = _stop_unplaced_claims(claims, notices)
         if places := _find_header_conflict(claims):
-            kept = _select_headers(deployed.in_force)
+            kept = _choose_headers(places, _select_headers(deployed.in_force))
+            _report_harmless_differences(claims, places, notices)
             claims = [_stop_other_headers(claim, kept, places, notices) for claim in claims]
     return replace(claimed, claims=tuple(claims))
 
@@ -100,13 +102,62 @@ def _select_headers(access: Access) -> Access:
     )
 
 
+def _select_sensitive(headers: Access) -> Access:
+    """Return the headers without the harmless ones."""
+    lines = direct.list_sensitive_headers(headers.headers)
+    return replace(headers, headers=lines or None, response_headers=None)
+
+
+def _list_harmless(headers: Access) -> set[tuple[str, str]]:
+    """Return each harmless header as its field of `Access` and its line."""
+    of_requests = set(headers.headers or ()) - set(direct.list_sensitive_headers(headers.headers))
+    of_responses = (("response_headers", line) for line in headers.response_headers or ())
+    return {*(("headers", line) for line in of_requests), *of_responses}
+
+
+def _choose_headers(asked: Collection[Access], deployed: Access) -> Access:
+    """Return the headers of a host whose rules ask for different ones.
+
+    It gains only those that all rules share, and loses no harmless one that a rule asks for.
+    """
+    first, *others = set(map(_select_sensitive, asked))
+    sensitive = _select_sensitive(deployed) if others else first
+    harmless = list(map(_list_harmless, asked))
+    chosen = set.intersection(*harmless) | (_list_harmless(deployed) & set.union(*harmless))
+    chosen.update(("headers", line) for line in sensitive.headers or ())
+    headers, response_headers = (
+        tuple(sorted(line for part, line in chosen if part == field)) or None
+        for field in ("headers", "response_headers")
+    )
+    return replace(sensitive, headers=headers, response_headers=response_headers)
+
+
+def _report_harmless_differences(
+    claims: list[Claim], asked: Collection[Access], notices: NoticeLog
+) -> None:
+    harmless = list(map(_list_harmless, asked))
+    if differing := set.union(*harmless) - set.intersection(*harmless):
+        names = format_first_names(sorted({line.partition(": ")[0] for _, line in differing}))
+        message = (
+            f"the rules of {claims[0].host} differ in {names}, but Pangolin sets headers for a"
+            " whole host. All paths serve, and the host gains only headers that all rules share"
+        )
+        for claim in claims:
+            notices.add(
+                claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host, urgent=True)
+            )
+
+
 def _stop_other_headers(
     claim: Claim, kept: Access, places: Mapping[Access, str], notices: NoticeLog
 ) -> Claim:
     """Return a claim that asks for the `kept` headers, and whose paths wait if they need others."""
 
+    def differ(headers: Access, others: Access) -> bool:
+        return _select_sensitive(headers) != _select_sensitive(others)
+
     def make_problem(headers: Access, place: str) -> Problem:
-        other = next(where for rivals, where in places.items() if rivals != headers)
+        other = next(where for rivals, where in places.items() if differ(rivals, headers))
         what = f"{place} and {other} set different headers, but Pangolin sets them for a whole host"
         problem = direct.make_unsupported_problem(what, "give all rules the same headers")
         return replace(problem, host=claim.host)
@@ -116,7 +167,7 @@ def _stop_other_headers(
         obstacles = {
             path.where: make_problem(rule.host_access, _describe_filters(rule, source))
             for rule in direct.list_header_rules(source.route)
-            if rule.host_access != kept
+            if differ(rule.host_access, kept)
             for path in rule.paths
         }
         paths = (
@@ -124,7 +175,7 @@ def _stop_other_headers(
             for path in claim.paths
         )
         claim = replace(claim, paths=tuple(paths))
-    elif (headers := _select_headers(claim.options.access)) != kept:
+    elif differ(headers := _select_headers(claim.options.access), kept):
         notices.add(source, problem := make_problem(headers, source.about.title))
         claim = replace(claim, path_error=claim.path_error or problem)
     access = claim.options.access

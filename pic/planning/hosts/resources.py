@@ -291,6 +291,10 @@ def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
             for merged in hosts
             if merged.resource and merged.signed_paths
         },
+        stale_paths={host.claimed.host: host.stale_paths for host in hosts if host.stale_paths},
+        guarded_paths={
+            host.claimed.host: host.guarded_paths for host in hosts if host.guarded_paths
+        },
         excused_signs={
             merged.claimed.host: merged.excused_signs for merged in hosts if merged.resource
         },

@@ -54,7 +54,6 @@ class Buckets:
         old_records = _group_by_bucket(stored.records)
         new_hosts = _group_by_bucket(hosts)
         new_records = _group_by_bucket(records)
-        acceptances = self.memory.acceptances
         kept_hosts: dict[str, HostEntry] = {}
         kept_records: dict[str, RecordEntry] = {}
         buckets: dict[str, Bucket] = {}
@@ -72,18 +71,15 @@ class Buckets:
                 cluster_id=self.cluster_id,
                 serial=max(bucket.serial, self.serials.get(digit, 0)),
                 pihole=pihole,
-                acceptances={
-                    host: known
-                    for host, known in acceptances.items()
-                    if choose_bucket(host) == digit
-                },
+                acceptances=_select_for_bucket(self.memory.acceptances, digit),
+                opt_outs=_select_for_bucket(self.memory.opt_outs, digit),
             )
             is_same = bucket_hosts == old_hosts[digit] and bucket_records == old_records[digit]
             if not is_same or current != stored.buckets.get(digit):
                 bucket_records = self._without_expired(bucket_records)
                 bucket_hosts = self._select_host_entries(bucket_hosts, bucket_records)
                 bucket = replace(current, serial=current.serial + 1)
-            if bucket_hosts or bucket_records or bucket.acceptances:
+            if bucket_hosts or bucket_records or bucket.acceptances or bucket.opt_outs:
                 kept_hosts.update(bucket_hosts)
                 kept_records.update(bucket_records)
                 buckets[digit] = bucket
@@ -125,6 +121,10 @@ class Buckets:
         """
         other = self.inventory.find_blocking_object(entry.host, None)
         return isinstance(entry, HostEntry) and other is not None and other.is_foreign
+
+
+def _select_for_bucket[Value](by_name: Mapping[str, Value], digit: str) -> dict[str, Value]:
+    return {name: value for name, value in by_name.items() if choose_bucket(name) == digit}
 
 
 def _group_by_bucket[Entry: (HostEntry, RecordEntry)](

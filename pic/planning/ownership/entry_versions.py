@@ -41,6 +41,7 @@ _UNVERSIONED = (
     "displaced_rules",
     "cut_lists",
     "excused_signs",
+    "guarded_paths",
     "old_members",
 )
 # Returns the fields of an entry whose change raises its serial.

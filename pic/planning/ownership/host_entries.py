@@ -104,6 +104,7 @@ class HostEntries:
             displaced_rules=notes.displaced_rules,
             cut_lists=notes.cut_lists,
             excused_signs=notes.excused_signs,
+            guarded_paths=notes.guarded_paths,
             opened_at="" if spec.policy.has_login else opened_at,
         )
         if registered and lives and lives[0].is_observed:

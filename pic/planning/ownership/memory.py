@@ -67,10 +67,12 @@ class FollowUp:
     Attributes:
         changes: The changes that would be held.
         digests: The digests to approve together with the move; empty if it can be deployed alone.
+        obstacle: Why the new namespace cannot expose the host; empty if it can.
     """
 
     changes: tuple[Held, ...] = ()
     digests: tuple[str, ...] = ()
+    obstacle: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,6 +95,7 @@ class Memory:
             move's digest.
         new_names: The new name of each host whose rename in the dashboard pic follows.
         acceptances: What a person has accepted of the findings of each host.
+        opt_outs: As in `Bucket`.
     """
 
     ownership: Ownership
@@ -109,6 +112,7 @@ class Memory:
     follow_ups: Mapping[str, FollowUp] = frozendict()
     new_names: Mapping[str, str] = frozendict()
     acceptances: Mapping[str, AcceptedFacts] = frozendict()
+    opt_outs: Mapping[str, str] = frozendict()
 
     def follow_renames(self, new_names: Mapping[str, str]) -> Memory:
         """Return a memory in which each new name has the history of its old name.

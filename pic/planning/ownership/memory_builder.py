@@ -101,6 +101,7 @@ def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings
         acceptances=(adopted or NO_REGISTER).acceptances
         | register.acceptances
         | carried.acceptances,
+        opt_outs=(adopted or NO_REGISTER).opt_outs | register.opt_outs | carried.opt_outs,
         writes=snapshot.writes.get(ownership.stack, NO_WRITES).with_failed(
             snapshot.failures.get(ownership.stack, ())
         ),

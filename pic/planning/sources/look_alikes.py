@@ -8,6 +8,7 @@ look-alike gets a notice.
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import lru_cache
+from itertools import takewhile
 
 _SEPARATORS = str.maketrans("", "", "-_. ")
 
@@ -33,6 +34,20 @@ def is_one_edit(text: str, other: str) -> bool:
     other_rest = other[at:]
     # From there, `other` may have one character more, a different one, or one less.
     return swapped or other_rest[1:] in (rest, rest[1:]) or rest[1:] == other_rest
+
+
+def is_two_edits(text: str, other: str) -> bool:
+    """Say whether two texts differ by at most two such edits."""
+    at = len(list(takewhile(bool, map(str.__eq__, text, other, strict=False))))
+    rest, other_rest = text[at:], other[at:]
+    # The first edit deletes, inserts, replaces or swaps at the first difference.
+    after_first = (
+        rest[1:],
+        other_rest[:1] + rest,
+        other_rest[:1] + rest[1:],
+        rest[1::-1] + rest[2:],
+    )
+    return any(is_one_edit(edited, other_rest) for edited in after_first)
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,9 +1,11 @@
 """Says which requests a path is meant for, also if it is another controller's pattern. No I/O."""
 
 import re
+from collections.abc import Iterable, Sequence
 from itertools import takewhile
 
 from pic.model import expressions
+from pic.model.access_control import rule_paths
 from pic.model.backends import Backend, MatchType
 from pic.model.ingress import PathType
 from pic.planning.sources import paths
@@ -58,3 +60,21 @@ def is_outlined_exactly(backend: Backend) -> bool:
     """Say whether a backend gets every request that fits its outline."""
     is_expression = paths.is_written_as_regex(backend.path, backend.match)
     return not is_expression and "*" not in (backend.path or "")
+
+
+def find_answering_addresses(backends: Sequence[Backend], closing: Iterable[Backend]) -> set[str]:
+    """Return `address:port` of each backend that may get requests which `closing` would close."""
+    addresses: set[str] = set()
+    serving = paths.index_serving_backends(backends)
+    for closed in closing:
+        outline, rank = outline_requests(closed), closed.priority or 0
+        for backend in sorted(backends, key=lambda backend: -(backend.priority or 0)):
+            own_outline, priority = outline_requests(backend), backend.priority or 0
+            if priority > rank or rule_paths.are_apart(own_outline, outline):
+                continue
+            key = paths.make_path_key(backend)
+            addresses.update(f"{peer.ip}:{peer.port}" for peer in serving.get(key, ()))
+            covers = is_outlined_exactly(backend) and rule_paths.includes(own_outline, outline)
+            if covers or key == paths.make_path_key(closed):
+                break
+    return addresses

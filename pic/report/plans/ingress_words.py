@@ -80,7 +80,7 @@ def format_address(backend: Backend, namespace: str) -> str:
 
 def format_routes(host: Resource) -> list[str]:
     """Return each path of a host with its backend, such as `/ → shop:80`."""
-    return [_format_route(backend, host) for backend in host.spec.targets]
+    return [_format_route(backend, host) for backend in host.shown_backends]
 
 
 def _format_route(backend: Backend, host: Resource) -> str:

@@ -66,7 +66,8 @@ def format_backends(resource: Resource | LiveResource) -> list[str]:
     """Return each path of a host with the backend that serves it."""
     if resource.port:
         return [f"{backend.ip}:{backend.port}" for backend in resource.spec.targets]
-    return [f"{backend.path or '/'} → {format_url(backend)}" for backend in resource.spec.targets]
+    backends = resource.shown_backends if isinstance(resource, Resource) else resource.spec.targets
+    return [f"{backend.path or '/'} → {format_url(backend)}" for backend in backends]
 
 
 def format_url(backend: Backend) -> str:

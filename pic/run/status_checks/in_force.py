@@ -167,9 +167,11 @@ def _make_obstacle_problem(
     if cause.facts:
         cause = replace(cause, facts=(*cause.facts, *facts))
     gap = replace(make_gap(cause), is_unapplied=True)
-    # The host keeps a login that pic cannot compare with its Secret.
-    is_unverified = cause.reason == Reason.SECRET_UNUSABLE and bool(actual.credentials)
-    return replace(gap, risk=Risk.UNVERIFIED) if is_unverified else gap
+    if cause.reason == Reason.SECRET_UNUSABLE and actual.credentials:
+        # The host keeps a login that pic cannot compare with its Secret. Nobody can accept that,
+        # because no run would see the password change.
+        return replace(gap.without_facts(), risk=Risk.UNVERIFIED)
+    return gap
 
 
 def _find_shortfall(expected: ExpectedAccess, actual: AccessPolicy) -> Cause | None:

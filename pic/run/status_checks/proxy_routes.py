@@ -77,9 +77,8 @@ def _check_replaced_logins(
                 Reason.PROXY_LOGIN_LOST,
                 f"{found.filter.name} has replaced a login at the proxy, and pic cannot tell"
                 " whether it is one",
-                f"If it is, list it under trusted in {virtual_host.proxy.setting}. Otherwise"
-                " restore the login",
-                facts=(f"{found.filter.name} {found.filter.content}",),
+                f"If it is, list it under trusted in {virtual_host.proxy.setting}, or use the"
+                " digest in its warning. Otherwise restore the login",
             )
             gap = make_gap(cause.with_source(found.route.about.title))
             yield replace(gap, risk=Risk.UNVERIFIED)

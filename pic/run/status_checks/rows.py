@@ -7,10 +7,12 @@ from typing import TYPE_CHECKING
 from pic.cluster.status import StatusReport, StatusRow, sort_rows
 from pic.core import wording
 from pic.core.remedies import Deploy
+from pic.core.text import format_first_names
 from pic.model import field_paths
 from pic.model.notices import Reason
 from pic.model.problems import HostProblem, Link, ReadyState, Risk, make_remark
 from pic.model.snapshot import Snapshot
+from pic.planning.sources.paths import format_as_written
 from pic.run.context import RunContext
 from pic.run.status_checks import age, kept, outages, protection, uncontrolled
 from pic.run.status_checks.backends import Backends
@@ -51,7 +53,7 @@ def build_checked_report(
             row = row.with_problems(
                 *_check_tunnel_exists(host, snapshot), *_check_against_plan(host, row)
             )
-            row = row.with_problems(*_check_unknown_members(host))
+            row = row.with_problems(*_check_unknown_members(host), *_name_closed_paths(host))
             by_key[row.key] = age.with_age(replace(row, owners=host.owners), host, snapshot.now)
     for row in uncontrolled.list_rows(context, reader) if by_plan else ():
         by_key[row.key] = by_key.get(row.key, row).with_problems(*row.problems)
@@ -162,6 +164,15 @@ def _check_unknown_members(host: HostUnderCheck) -> Iterator[HostProblem]:
     notices = host.select_notices(Reason.INVALID_ANNOTATION)
     for stop in dict.fromkeys(notice.stop for notice in notices if notice.host):
         yield replace(make_remark(stop.message), repeats=stop)
+
+
+def _name_closed_paths(host: HostUnderCheck) -> Iterator[HostProblem]:
+    """Yield a remark if a host is deployed with paths that no backend serves."""
+    if host.planned is None or any(map(field_paths.is_routing, host.differing)):
+        return
+    closed = (backend for backend in host.planned.shown_backends if backend.is_closed)
+    if shown := sorted(format_as_written(backend.path, backend.match) for backend in closed):
+        yield HostProblem(Link.RESOURCE, ReadyState.READY, f"it closes {format_first_names(shown)}")
 
 
 def _check_tunnel_exists(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:

@@ -20,7 +20,7 @@ from pic.report import troubles as words
 from pic.run import acceptances
 from pic.run.context import RunContext
 
-_LASTING = (Effect.BLOCKED, Effect.LOST, Effect.LOCKED_OUT, Effect.IMPOSED)
+_LASTING = (Effect.STALE, Effect.BLOCKED, Effect.LOST, Effect.LOCKED_OUT, Effect.IMPOSED)
 
 
 class TroubleCollector:
@@ -73,7 +73,8 @@ class TroubleCollector:
             trouble,
             source=next(filter(None, titles), ""),
             owners=owners,
-            visitors=visitors or words.describe_visitors(live),
+            visitors=visitors
+            or words.describe_visitors(live, has_old_members=bool(entry and entry.has_old_leavers)),
         )
 
     def judge(self, troubles: Sequence[Trouble]) -> list[Trouble]:

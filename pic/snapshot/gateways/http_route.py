@@ -14,6 +14,7 @@ from pic.model import names
 from pic.model.access_control import access
 from pic.model.access_control.access import Rewrite
 from pic.model.backends import RewriteType
+from pic.model.harmless import is_harmless_request_header
 from pic.model.ingress import (
     Acceptance,
     HttpRoute,
@@ -172,6 +173,7 @@ class _RuleReader:
         self.where = where
         self.namespace = namespace
         self.unsupported: list[str] = []
+        self.ignored: list[str] = []
         self.mistakes: list[tuple[Reason, str]] = []
         self.filters: list[str] = []
         self.rewrite: Rewrite | None = None
@@ -186,12 +188,13 @@ class _RuleReader:
                 self.add_filter(item, where)
         backends = self.parse_backends(body)
         matches = self.list_items(body, "matches") or [(self.where, {})]
+        self.ignored += (f"{self.where}.{name}" for name in _IGNORED if body.get(name))
         return RouteRule(
             self.where,
             paths=tuple(self.parse_path(item, where, backends) for where, item in matches),
-            unsupported=tuple(self.unsupported),
+            unsupported=tuple(dict.fromkeys(self.unsupported)),
             filters=tuple(self.filters),
-            ignored=tuple(f"{self.where}.{name}" for name in _IGNORED if body.get(name)),
+            ignored=tuple(dict.fromkeys(self.ignored)),
             host_header=self.host_header,
             headers=self.headers.get(_OF_REQUEST) or None,
             mistakes=tuple(self.mistakes),
@@ -302,18 +305,29 @@ class _RuleReader:
         removed = {
             as_str(name).lower(): as_str(name) for name in as_list(listed, f"{where}.remove")
         }
-        problems = _check_headers(lines := access.format_header_lines(rows), removed.values())
-        self.unsupported += (f"{where} ({problem})" for problem in problems)
         # The proxy removes a header that has no value.
-        return tuple(sorted((*lines, *(f"{name}: " for name in removed.values()))))
+        removals = [f"{name}: " for name in removed.values()]
+        lines = [*access.format_header_lines(rows), *removals]
+        for line, problem in list(_check_headers(lines, removals)):
+            name, _, value = line.partition(": ")
+            if where.endswith(_OF_RESPONSE) or is_harmless_request_header(name, value):
+                self.ignored.append(f"{where} ({problem})")
+                lines.remove(line)
+            else:
+                self.unsupported.append(f"{where} ({problem})")
+        return tuple(sorted(lines))
 
 
-def _check_headers(lines: Sequence[str], removed: Collection[str]) -> Iterator[str]:
-    counts = Counter(line.partition(": ")[0].lower() for line in (*lines, *removed))
-    yield from (f"header {name[:80]}" for name in removed if not re.fullmatch(_NAME, name))
+def _check_headers(lines: Sequence[str], removals: Collection[str]) -> Iterator[tuple[str, str]]:
+    """Yield each line that Pangolin cannot apply, with its description."""
+    counts = Counter(line.partition(": ")[0].lower() for line in lines)
     for line in lines:
         name = line.partition(": ")[0]
-        if access.is_secret_header(name):
-            yield f"header {name[:80]} may be a credential, which reviews and the state would show"
+        if line in removals:
+            if not re.fullmatch(_NAME, name := line.removesuffix(": ")):
+                yield line, f"header {name[:80]}"
+        elif access.is_secret_header(name):
+            why = "may be a credential, which reviews and the state would show"
+            yield line, f"header {name[:80]} {why}"
         elif counts[name.lower()] > 1 or not _HEADER.fullmatch(line):
-            yield f"header {name[:80]}"
+            yield line, f"header {name[:80]}"

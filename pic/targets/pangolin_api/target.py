@@ -22,7 +22,7 @@ from pic.model.read_failures import UnresponsiveTarget
 from pic.model.resource_id import ResourceId
 from pic.model.resources import LiveResource, Resource
 from pic.model.snapshot import Snapshot
-from pic.planning import dashboard_members, detail_levels
+from pic.planning import dashboard_edits, detail_levels
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired
 from pic.planning.hosts import effective_access
@@ -247,7 +247,7 @@ class PangolinApi(Target):
         """Report take-overs, losses and leftovers, and note the last deep read in the register."""
         notices.put(*take_over.list_notices(request, plan, desired.conflicts))
         notices.put(*take_over.list_left_behind_notices(request, plan, desired.conflicts))
-        notices.put(*dashboard_members.list_removal_notices(request, plan))
+        notices.put(*dashboard_edits.list_repair_notices(request, plan))
         # The guard may have held a change for approval, which changes what the host loses.
         resources = forwarding.with_losses(plan.resources, request.snapshot)
         plan = replace(plan, resources=tuple(resources))

@@ -111,7 +111,7 @@ def test_each_host_is_one_readable_line_and_its_usual_name_is_left_out() -> None
 
     assert register.serialise_buckets(usual) == {
         DIGIT: {
-            "_bucket": '{"format":13,"stack":"0a0a0a0a","cluster":"cluster-1","serial":1}',
+            "_bucket": '{"format":14,"stack":"0a0a0a0a","cluster":"cluster-1","serial":1}',
             A: (
                 '{"namespace":"prod","source":"Ingress/web","tunnel":"prod/default",'
                 '"since":"2025-01-01T00:00:00Z","serial":1,'
@@ -126,7 +126,7 @@ def test_each_host_is_one_readable_line_and_its_usual_name_is_left_out() -> None
 def test_a_host_in_a_bucket_without_a_head_is_written_with_only_the_format() -> None:
     content = Register(READ, {A: entry(A)})
 
-    assert register.serialise_buckets(content)[DIGIT]["_bucket"] == '{"format":13}'
+    assert register.serialise_buckets(content)[DIGIT]["_bucket"] == '{"format":14}'
     assert register.read(config_maps(content))["pic.prod"].buckets == {DIGIT: Bucket()}
 
 

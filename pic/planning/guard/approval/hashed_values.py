@@ -68,6 +68,11 @@ def format_values(  # noqa: C901, PLR0911, PLR0912 - one flat case for each kind
                 format_access(change.access.wanted),
                 is_private=change.access.wanted.private,
             )
+        case kinds.LostSign():
+            return formats.format_opened_paths(change.shown_paths)
+        case kinds.LostOptOut():
+            access = format_access(change.planned.spec.policy)
+            return formats.format_lost_opt_out(change.routes, access)
         case kinds.BackendChange():
             return formats.format_backend_change(
                 moves.describe_backends(change.old),

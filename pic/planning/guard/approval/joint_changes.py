@@ -51,6 +51,8 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
         # cannot pass while the host stays as it is (`kept`) and waits for other owners.
         has_new_owners = host.planned is not None and moves.changes_owners(host.entry, host.planned)
         return not (resource.kept and has_new_owners)
+    if isinstance(change, kinds.LostSign):
+        return True  # A later rule closes its paths, so `make_hold` shows no difference.
     # The change passes if its approval makes any difference to what the run deploys, or to what it
     # stores in the register.
     outcome_if_held = make_hold([*others, change])

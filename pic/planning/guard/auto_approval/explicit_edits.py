@@ -59,6 +59,7 @@ if TYPE_CHECKING:
     from pic.planning.guard.proxies.sharing import SharedHostGuard
 
 _RULES = PASSING[Part.RULES]
+_SPELT_OUT = {Part.BLOCKED: BLOCK, Part.RULES: _RULES}
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,11 +89,12 @@ class _Edit:
             return False
         return name in self.revoked or self.new[name] != (self.old or {}).get(name)
 
-    def with_empty_rules(self) -> _Edit:
-        """Return the edit as if its owner had emptied the list of rules, and not deleted it."""
-        if self.is_by_owner and self.deletes(_RULES):
-            return replace(self, new={**self.new, _RULES: access_annotations.hash_empty_list()})
-        return self
+    def spell_out(self, names: Collection[str]) -> _Edit:
+        """Return the edit as if its owner had switched off or emptied what it has deleted."""
+        deleted = (name for name in names if self.is_by_owner and self.deletes(name))
+        empty = access_annotations.hash_empty_list()
+        written = {name: empty if name == _RULES else SWITCH_OFF for name in deleted}
+        return replace(self, new={**self.new, **written})
 
     def switches_off(self, name: str) -> bool:
         """Say whether an annotation has become false.
@@ -206,41 +208,44 @@ class ExplicitEdits:
             if entry.opened_at and not has_expired(entry.opened_at, memory.now, window)
         }
 
-    def select_passing_with_empty_rules(self, held: Sequence[GuardedChange]) -> set[GuardedChange]:
-        """Return the held changes of rules that would pass if the owner wrote `rules: "[]"`.
+    def find_explicit_values(
+        self, held: Sequence[GuardedChange]
+    ) -> dict[GuardedChange, tuple[str, ...]]:
+        """Return the annotations that would let held changes pass, such as `rules: "[]"`.
 
-        Deleting the annotation `rules` is not explicit, but emptying it is. The message gives that
-        advice only if the host would then need no approval at all.
+        To delete an annotation is not explicit, but to empty it or to switch it off is. The message
+        gives that advice only if the host would then need no approval at all.
         """
-        needing_digest = collect_subject_ids(
-            change
-            for change in held
-            if change.ignores_limit
-            or kinds.get_objection(change) in (None, PlainObjection.MANY_LOGINS)
-        )
-        passing = set()
-        for change in held:
-            name = change.subject.id
-            is_about_rules = Part.RULES in kinds.get_held_parts(change)
-            if (
-                is_about_rules
-                and name not in needing_digest
-                and self._would_deploy_empty_rules(name)
-            ):
-                passing.add(change)
-        return passing
+        values: dict[GuardedChange, tuple[str, ...]] = {}
+        for name, changes in kinds.group_by_subject(held).items():
+            needs_digest = any(
+                change.ignores_limit
+                or not isinstance(change, kinds.AccessChange)
+                or change.objection in (None, PlainObjection.MANY_LOGINS)
+                for change in changes
+            )
+            if not needs_digest and (written := self._list_explicit_values(name, changes)):
+                values |= dict.fromkeys(changes, written)
+        return values
 
-    def _would_deploy_empty_rules(self, name: str) -> bool:
-        """Say whether all widenings of a host are explicit once its deleted rules are `[]`."""
+    def _list_explicit_values(self, name: str, held: Sequence[GuardedChange]) -> tuple[str, ...]:
         planned = self._hosts.planned[name]
         # A private (VPN only) host cannot have the annotation. A host in `list_blocks` would let
         # visitors past an address allow list of its ingress controller or Gateway, so pic would
         # block it instead of opening it.
         if planned.kept or planned.spec.access.private or name in self._desired.list_blocks:
-            return False
-        return self._find_objection(name, with_empty_rules=True) is None
+            return ()
+        of_access = (change for change in held if isinstance(change, kinds.AccessChange))
+        widenings = [widening for change in of_access for widening in change.widenings]
+        widened = {SSO for widening in widenings if widening.ends_login}
+        widened.update(_SPELT_OUT[it.part] for it in widenings if it.part in _SPELT_OUT)
+        if self._find_objection(name, spelt_out=widened) is not None:
+            return ()
+        edits = self._list_edits(self._hosts.known[name])
+        deleted = (key for key in sorted(widened) if any(edit.deletes(key) for edit in edits))
+        return tuple(f'{key}: "{"[]" if key == _RULES else SWITCH_OFF}"' for key in deleted)
 
-    def _find_objection(self, name: str, *, with_empty_rules: bool = False) -> Objection | None:
+    def _find_objection(self, name: str, spelt_out: Collection[str] = ()) -> Objection | None:
         """Return why not all widenings of a host are explicit; None if they are."""
         host = self._hosts.find_with_history(self._hosts.planned[name])
         if host is None or host.planned is None or host.live is None:
@@ -248,9 +253,7 @@ class ExplicitEdits:
             return PlainObjection.NEW_HOST if is_new else PlainObjection.NO_BASELINE
         if obstacle := self._find_obstacle(host, host.planned, host.live):
             return obstacle
-        edits = self._list_edits(host)
-        if with_empty_rules:
-            edits = [edit.with_empty_rules() for edit in edits]
+        edits = [edit.spell_out(spelt_out) for edit in self._list_edits(host)]
         before, wanted = host.compare_access(host.planned)
         found = find_widenings_to_approve(before, wanted)
         if not (edits and found):

@@ -47,6 +47,8 @@ class PlainObjection(Enum):
     SSO_NOT_OFF = auto()
     BLOCK_OFF_IS_NO_EDIT = auto()
     BLOCK_NOT_OFF = auto()
+    SIGN_NOT_WAIVED = auto()
+    NOT_OPTED_IN = auto()
     NOT_EDITED = auto()
     OTHER_SOURCE_CHANGED = auto()
     # Something else asks for a login.
@@ -177,6 +179,10 @@ def describe_objection(objection: Objection) -> str:  # noqa: C901, PLR0911, PLR
             )
         case PlainObjection.BLOCK_NOT_OFF:
             return f'the owner has not changed {BLOCK} from "true" to "false"'
+        case PlainObjection.SIGN_NOT_WAIVED:
+            return f'the source that had the protection does not set {SSO} to "false"'
+        case PlainObjection.NOT_OPTED_IN:
+            return f'neither the Gateway nor the route sets {PREFIX}enabled to "true"'
         case PlainObjection.NOT_EDITED:
             return "the owner has not added or changed an annotation for each widening of the host"
         case PlainObjection.OTHER_SOURCE_CHANGED:

@@ -18,7 +18,13 @@ from dataclasses import dataclass, replace
 from pic.core import wording
 from pic.model.access_control.coverage import misses_login
 from pic.model.access_control.policy import LOGINS, AccessLevel, AccessPolicy, Part, opens_host
-from pic.model.access_control.widening import Widening, find_widenings_to_approve, restrict_policy
+from pic.model.access_control.rule_lists import RuleRemoved
+from pic.model.access_control.widening import (
+    Lifted,
+    Widening,
+    find_widenings_to_approve,
+    restrict_policy,
+)
 from pic.model.ingress import UNLISTED
 from pic.model.names import GATEWAY
 from pic.model.notices import Notice, Reason
@@ -31,7 +37,8 @@ from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.cut_lists import can_return_alone, is_return
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership import change_reasons
+from pic.planning.ownership import change_reasons, hand_made
+from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources.selection import find_controller
 
@@ -100,6 +107,7 @@ def find_widening_changes(
             lacks_required_login=lacks_required_login,
             loses_unmanaged=_loses_unmanaged(host, planned, before, wanted),
             returns=[widening for widening in widenings if is_return(widening, cut_lists)],
+            of_dashboard=_select_of_dashboard(widenings, host, request.memory),
         )
         # Some widenings need an approval whatever the limit is, because they drop protection that
         # others have set: that of a resource that pic creates anew, that of a resource that
@@ -111,6 +119,28 @@ def find_widening_changes(
         for change in _make_changes(request, host, access, is_moving=name in moving):
             has_return = any(widening in access.returns for widening in change.widenings)
             yield replace(change, ignores_limit=ignores_limit or has_return)
+
+
+def _select_of_dashboard(
+    widenings: Sequence[Widening], host: HostSubject, memory: Memory
+) -> list[Widening]:
+    live = host.live
+    if live is None or not live.is_observed or live.offered or memory.is_inferred(host.id):
+        return []
+    by_hand = hand_made.find_access(live, memory)
+    rules, undoing = set(map(str, by_hand.rules)), [Lifted.DISABLED]
+    if by_hand.sso and not change_reasons.may_have_pangolins_login(host.entry, live):
+        undoing.append(Lifted.LOGIN)
+    entry = host.entry
+    is_own_block = entry.block_access or entry.has_temporary_block(is_confirmed=host.is_confirmed)
+    if entry.unmanaged.blocked or not is_own_block:
+        undoing.append(Lifted.BLOCK)
+    return [
+        widening
+        for widening in widenings
+        if widening.edit in undoing
+        or (isinstance(widening.edit, RuleRemoved) and widening.edit.rule in rules)
+    ]
 
 
 def _loses_unmanaged(

@@ -117,6 +117,27 @@ def _describe_kept_credentials(change: kinds.LostLoginOrBlock) -> str | None:
     return f"keeps its {' and '.join(names)}"
 
 
+def describe_lost_sign(change: kinds.LostSign) -> HoldText:
+    """Word the first opening of paths that were closed for another controller's protection."""
+    shown = format_first_names(change.shown_paths)
+    reason = (
+        f"another controller's protection no longer keeps {shown} closed, so strangers would"
+        " reach a backend there that was never public"
+    )
+    return HoldText(reason=reason, meanwhile=f"keeps {shown} closed")
+
+
+def describe_lost_opt_out(change: kinds.LostOptOut) -> HoldText:
+    """Word the exposure of routes whose Gateway has lost `enabled: "false"`."""
+    reason = (
+        f'Gateway {change.gateway} no longer has {PREFIX}enabled: "false", so pic would expose'
+        f" {format_first_names(change.routes)}, and each further route of that Gateway. If that is"
+        " not intended, restore the annotation"
+    )
+    meanwhile = "keeps its backends" if change.subject.live else "is not published"
+    return HoldText(reason=reason, meanwhile=meanwhile)
+
+
 def describe_wider_access(
     change: kinds.WiderAccess | kinds.VisibilityChange, *, is_certain: bool
 ) -> HoldText:
@@ -207,6 +228,8 @@ def _with_unmanaged_loss(reason: str, change: kinds.AccessChange) -> str:
 
 def _with_judgement(reason: str, change: kinds.AccessChange) -> str:
     """Return the reason, with why the settings do not let the change pass without an approval."""
+    if any(widening in change.access.of_dashboard for widening in change.widenings):
+        reason += ". That would undo an edit from Pangolin's dashboard"
     if change.bypass:
         reason = join_reasons(reason, _describe_bypass(*change.bypass))
     if change.was_held_earlier:

@@ -39,6 +39,10 @@ def _describe_kind(change: kinds.GuardedChange, *, is_certain: bool) -> HoldText
             return access.describe_lost_login_or_block(change)
         case kinds.WiderAccess() | kinds.VisibilityChange():
             return access.describe_wider_access(change, is_certain=is_certain)
+        case kinds.LostSign():
+            return access.describe_lost_sign(change)
+        case kinds.LostOptOut():
+            return access.describe_lost_opt_out(change)
         case kinds.BackendChange() | kinds.AddressChange():
             return backends.describe_retargeting(change)
         case kinds.ResourceTakeOver():

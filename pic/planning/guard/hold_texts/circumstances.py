@@ -22,6 +22,7 @@ class HoldCircumstances:
         ends_in_list_block: Whether pic would block the host after an approval, because its new
             access would let visitors past an address allow list of its ingress controller or
             Gateway.
+        ends_in_sign_block: The same for a sign of another protection, which the login excuses.
         admits_nobody: Whether the `deny` rules from Pangolin's dashboard refuse every visitor
             meanwhile.
         new_names: For a host that pic has blocked instead of deleting it, the waiting new hosts to
@@ -29,16 +30,17 @@ class HoldCircumstances:
         may_be_rename: Whether this host is among the `new_names` of another host.
         is_auto_approval_on: Whether `pic:autoApprove` is set, so that the message must say why that
             setting has not approved the change.
-        passes_with_empty_rules: Whether the host would need no approval if its owner wrote
-            `rules: "[]"` instead of deleting that annotation.
+        explicit_values: The annotations, such as `rules: "[]"`, that its owner could write in
+            place of deleted ones, so that the host needs no approval.
     """
 
     is_declared: bool
     fate: Fate | None
     needs_joint_approval: bool
     ends_in_list_block: bool
+    ends_in_sign_block: bool
     admits_nobody: bool
     new_names: tuple[str, ...]
     may_be_rename: bool
     is_auto_approval_on: bool
-    passes_with_empty_rules: bool
+    explicit_values: tuple[str, ...]

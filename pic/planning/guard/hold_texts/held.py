@@ -12,6 +12,7 @@ from dataclasses import replace
 from typing import assert_never
 
 from pic.core import wording
+from pic.core.text import join_with_and
 from pic.model.decisions import Absent, Blocked, Closed, Exposed, Unpublished, Untouched, Waiting
 from pic.model.notices import Held, Notice, Reason, Verdict
 from pic.model.resources import LiveResource, Resource
@@ -66,9 +67,9 @@ def make_held(
         meanwhile=text.meanwhile or "",
         block_state=text.block_state,
         is_withheld=bool(_find_reason_to_block(change, circumstances)),
-        opens=_opens_host(change),
+        opens=_opens_host(change) and not circumstances.ends_in_sign_block,
         member_lists=format_member_lists(change),
-        ends_as_public=_ends_as_public(change),
+        ends_as_public=_ends_as_public(change) and not circumstances.ends_in_sign_block,
         only_drops_paths=_only_drops_paths(change),
         may_be_rename=circumstances.may_be_rename,
         trigger=trigger,
@@ -104,7 +105,10 @@ def _ends_as_public(change: GuardedChange) -> bool:
             return True
         case kinds.HostMove():
             return is_public(change.new_access) and not is_public(change.old_access)
-        case kinds.ServerNameUse(planned=Resource(spec=spec)):
+        case (
+            kinds.ServerNameUse(planned=Resource(spec=spec))
+            | kinds.LostOptOut(planned=Resource(spec=spec))
+        ):
             return not (spec.policy.has_login or spec.policy.blocked)
         case _:
             return False
@@ -134,6 +138,11 @@ def describe_hold(
         sentences.append(
             "With the new access, strangers would pass an address allow list of the proxy, so pic"
             " would block the host"
+        )
+    if circumstances.ends_in_sign_block:
+        sentences.append(
+            "Without the login, the host would rely on another controller's protection, so pic"
+            " would block it"
         )
     if circumstances.admits_nobody:
         sentences.append(
@@ -180,8 +189,8 @@ def _list_advice(change: GuardedChange, circumstances: HoldCircumstances) -> Ite
         if objection := kinds.get_objection(change):
             why = describe_objection(objection)
         yield f"{wording.name_setting('autoApprove')} does not apply, because {why}"
-    if circumstances.passes_with_empty_rules:
-        yield 'To remove the rules without an approval, write rules: "[]"'
+    if values := circumstances.explicit_values:
+        yield f"To deploy this without an approval, write {join_with_and(values)}"
 
 
 def _with_meanwhile(
@@ -222,6 +231,8 @@ def _word_notice(change: GuardedChange, held: Held) -> str:
             return f"{held.host} {held.meanwhile}: {held.reason}"
         case kinds.HandMadeDeletion() | kinds.PrivateReplacement():
             return f"pic has decided to keep {held.host} {held.block_state}: {held.reason}"
+        case kinds.LostSign() | kinds.LostOptOut():
+            state = f"{held.host} {held.outcome}"
         case kinds.ExposedRoutes(exposed_by=ExposedBy.NEW_ROUTE):
             state = f"pic has decided to keep {held.host} {BLOCKED}"
         case _:

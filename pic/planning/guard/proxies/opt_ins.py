@@ -19,6 +19,7 @@ from pic.model.ingress import UNLISTED
 from pic.model.notices import Reason, Ref
 from pic.model.proxies import MatchKind
 from pic.model.reach import PathRoute
+from pic.planning.guard.findings.lost_opt_outs import find_lost_opt_outs
 from pic.planning.guard.proxies.ignored_keys import describe_ignored_keys
 from pic.planning.guard.proxies.unapproved import ExposedItem
 from pic.planning.hosts.proxies import strangers
@@ -45,6 +46,7 @@ class OptIns:
 
     def __init__(self, request: PlanRequest) -> None:
         self._settings = request.settings
+        self._lost_opt_outs = find_lost_opt_outs(request)
         # An unreadable object with the name `UNLISTED` stands for a kind that pic may not list.
         forbidden = {
             unreadable.kind
@@ -81,11 +83,12 @@ class OptIns:
                 being in an owner's namespace.
         """
         for served in virtual_host.served:
-            if served.about in sources or only_redirects(served):
+            is_unasked = any(map(self._relies_on_lost_opt_out, served.routes))
+            if (served.about in sources and not is_unasked) or only_redirects(served):
                 continue
             is_of_owner = served.about.namespace in owners
             opts_in_by_namespace = is_of_owner and served.source_hash not in needing_own_opt_in
-            if not self._opts_in(
+            if is_unasked or not self._opts_in(
                 served, virtual_host.proxy, policy, opts_in_by_namespace=opts_in_by_namespace
             ):
                 description = served.shown
@@ -103,6 +106,11 @@ class OptIns:
             setting = wording.name_setting("namespaces")
             description = f"any route for it outside {setting}, which pic does not read"
             yield ExposedItem.of_unread(formats.ROUTES_OF_UNREAD_NAMESPACES, description)
+
+    def _relies_on_lost_opt_out(self, route: ProxyRoute) -> bool:
+        """Say whether a route counts only because its Gateway has lost `enabled: "false"`."""
+        gateway = str(route.listener.gateway.source.about) if route.listener else ""
+        return gateway in self._lost_opt_outs and f"{PREFIX}enabled" not in route.annotations
 
     def _is_forbidden(self, served: ServedObject, host: str) -> bool:
         """Say whether `pic:hostPolicy` denies a host to the namespace of a served object."""

@@ -19,6 +19,7 @@ from pic.model.resources import Resource
 from pic.model.stored_marks import sort_marks
 from pic.planning.guard import hold_marks, imposed_marks, kinds
 from pic.planning.guard.auto_approval.explicit_edits import ExplicitEdits
+from pic.planning.guard.findings.lost_signs import list_guarded_paths
 from pic.planning.guard.findings.opened_names import OpenedNames
 from pic.planning.guard.kinds import GuardedChange, collect_subject_ids
 from pic.planning.guard.rules.cases import GuardRun, HostCase
@@ -61,6 +62,7 @@ class EntryNoter:
             has_unclear_requirement=name in desired.unclear_requirements,
             is_auto_opened=name in self._auto_opened,
             displaced_rules=displaced_rules,
+            guarded_paths=list_guarded_paths(case, fate),
             excused_signs=self._choose_excused_signs(case, resource),
         )
         if not isinstance(fate, Declared):

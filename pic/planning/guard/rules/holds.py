@@ -16,7 +16,6 @@ from pic.model.access_control.policy import AccessPolicy, Part
 from pic.model.access_control.widening import (
     WayInAdded,
     find_widenings,
-    find_widenings_to_approve,
     restrict_policy,
 )
 from pic.model.decisions import Absent, Blocked, Fate, Unpublished, Waiting, make_planned_fate
@@ -79,7 +78,8 @@ def make_hold(changes: Sequence[GuardedChange]) -> Fate:
 
 def _concern_only_access(changes: Sequence[GuardedChange]) -> bool:
     """Say whether all changes are about access in Pangolin, so that new backends may pass."""
-    return all(isinstance(change, kinds.AccessChange | kinds.ForeignSecrets) for change in changes)
+    of_access = kinds.AccessChange | kinds.ForeignSecrets | kinds.LostSign
+    return all(isinstance(change, of_access) for change in changes)
 
 
 def _make_partial_hold(
@@ -267,16 +267,11 @@ def _make_widening_hold(
     declared = replace(resource, spec=spec)
     # This is the access that Pangolin would enforce once `declared` is written.
     in_force = effective_access.compute_policy_after(declared, live)
-    # Replacing an email whitelist with `sso` needs no approval, unless the host has a credential
-    # too. If this run dropped that credential, the next run would find nothing to approve, and
-    # would deploy the held change.
-    drops_credential = bool(policy.credentials.keys() - in_force.credentials.keys())
-    ends_itself = drops_credential and not find_widenings_to_approve(in_force, wanted)
     can_be_written = policy.private == in_force.private and not find_widenings(allowed, in_force)
     # A host without a resource or a backend lets nobody in. The hold must not put it online with a
     # way in that the register remembers, but that the sources no longer ask for.
     opens_from_memory = serves_nobody and bool(find_widenings(wanted, in_force))
-    if can_be_written and not ends_itself and not opens_from_memory:
+    if can_be_written and not opens_from_memory:
         return Waiting(declared)
     # pic cannot write an access that is as narrow as the allowed one.
     if policy.emails == ():

@@ -41,6 +41,7 @@ def decide_fate(
     fate = temporary_blocks.keep_login_requirement(case, fate)
     fate = temporary_blocks.block_if_unprotected(case, fate)
     fate = signed_paths.close_signed_paths(case, fate)
+    fate = signed_paths.keep_held_paths_closed(case, fate)
     fate = temporary_blocks.block_if_too_wide(case, fate, too_wide_because)
     fate = temporary_blocks.block_for_invalid_value(case, fate)
     if proxies:

@@ -4,16 +4,19 @@ Planning has found them. Only the guard knows whether strangers would get there,
 change or the dashboard may leave the host a login.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from pic.core.text import format_first_names
+from pic.model.backends import Backend
 from pic.model.decisions import Exposed, Fate, Waiting
 from pic.model.notices import Reason, make_loss
 from pic.model.resources import Resource
 from pic.model.serialise import rank_backend
 from pic.model.signs import SignedPath
 from pic.model.troubles import merge_causes
+from pic.planning.desired import Desired
+from pic.planning.guard.kinds import LostSign
 from pic.planning.guard.rules import temporary_blocks
 from pic.planning.guard.rules.cases import HostCase
 from pic.planning.guard.subjects import HostSubject
@@ -29,20 +32,48 @@ def close_signed_paths(case: HostCase, fate: Fate) -> Fate:
     to_close = _find_paths_to_close(case, host, planned, resource)
     if not to_close:
         return fate
-    keys = {signed.key for signed in to_close}
+    closing = [backend for signed in to_close for backend in signed.closing or ()]
+    if closed := _close_paths(resource, {signed.key for signed in to_close}, closing):
+        _report_losses(case, to_close)
+        return replace(fate, resource=closed)
+    first, *others = merge_causes(signed.cause for signed in to_close)
+    fate = temporary_blocks.block_and_warn(case, fate, to_close[0].source, first)
+    case.causes.extend(others)
+    return fate
+
+
+def would_block(desired: Desired, planned: Resource) -> bool:
+    """Say whether sure signs leave a host no path, once nothing else keeps strangers out."""
+    sure = {it.key for it in desired.signed_paths.get(planned.host, ()) if it.closing is not None}
+    return bool(sure) and _close_paths(planned, sure, ()) is None
+
+
+def keep_held_paths_closed(case: HostCase, fate: Fate) -> Fate:
+    """Close each path whose first opening is held, and block a host that has no other."""
+    held = [path for change in case.held if isinstance(change, LostSign) for path in change.paths]
+    if not (held and isinstance(fate, Exposed | Waiting)):
+        return fate
+    closing = [backend for path in held for backend in path.closing]
+    keys = set(map(paths.make_path_key, paths.with_servable_paths(closing)))
+    # No other path could get the requests of the root, so it needs no backend to be closed.
+    closed = _close_paths(fate.resource, keys, [backend for backend in closing if backend.path])
+    if closed and case.run.request.snapshot.schema.routes_by_path:
+        return Waiting(closed)
+    return temporary_blocks.block_for_now(case, fate, "No other path can serve")
+
+
+def _close_paths(
+    resource: Resource, keys: Collection[str], closing: Sequence[Backend]
+) -> Resource | None:
+    """Return a host with `closing` in place of some paths; None if no path would be left."""
     staying = [
         backend for backend in resource.spec.targets if paths.make_path_key(backend) not in keys
     ]
     if "" in keys or all(backend.is_closed for backend in staying):
-        first, *others = merge_causes(signed.cause for signed in to_close)
-        fate = temporary_blocks.block_and_warn(case, fate, to_close[0].source, first)
-        case.causes.extend(others)
-        return fate
-    _report_losses(case, to_close)
-    closing = [backend for signed in to_close for backend in signed.closing or ()]
+        return None
     backends = sorted(paths.add_servable_paths(staying, closing), key=rank_backend)
     spec = replace(resource.spec, targets=tuple(backends))
-    return replace(fate, resource=replace(resource, spec=spec))
+    return replace(resource, spec=spec, closes_root=resource.closes_root or "/" in keys)
 
 
 def _find_paths_to_close(

@@ -5,7 +5,7 @@ so that no other path gets its requests. `path_mistakes` decides what a live hos
 """
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import chain
 from typing import NamedTuple, assert_never
@@ -31,6 +31,7 @@ from pic.planning.sources import paths, rewrite_doubts
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign import foreign_annotations, lost_annotations
 from pic.planning.sources.foreign.lost_annotations import SCHEME_TOPICS
+from pic.planning.sources.foreign.nginx import INGRESS_NGINX
 from pic.planning.sources.foreign.table import Topic
 from pic.planning.sources.paths import PangolinMatch, PathSyntax
 lazy from pic.planning.sources import path_patterns
@@ -85,13 +86,26 @@ class WrittenPath(NamedTuple):
         """The backends that close all that it means; None if there are none for its pattern."""
         if not self.is_pattern:
             # No other path could get the requests of the root, so it needs no backend to be closed.
-            return (self.closed,) if self.closed.path else ()
+            return (self.closed, *self._close_longer_names()) if self.closed.path else ()
         meant = path_patterns.translate_pattern(self.path.path)
         if meant is None:
             return None
         # A path such as `/a+b` may just as well be meant as text.
         may_be_text = set("*(").isdisjoint(self.path.path)
         return (_make_closed_backend(meant), *([self.closed] if may_be_text else []))
+
+    def _close_longer_names(self) -> Iterator[Backend]:
+        """Yield a backend for `/admin.php`, if the controller of a sign on `/admin` guards that."""
+        text, kind = self.path.path, self.path.kind
+        is_prefix = paths.format_as_written(self.closed.path, self.closed.match) == text
+        # Only ingress-nginx is known to match a Prefix by whole elements.
+        guards_more = (
+            kind is not PathType.PREFIX or not sign.key.startswith(INGRESS_NGINX.prefixes)
+            for sign in self.claim.options.signs
+        )
+        if is_prefix and not self.claim.ingress.route and any(guards_more):
+            priority = (self.closed.priority or 0) - 1
+            yield replace(self.closed, path=f"^{paths.quote(text)}", priority=priority)
 
 
 @dataclass(slots=True)
@@ -185,6 +199,11 @@ class Routes:
         return bool(self.unreadable)
 
     @property
+    def closes_root(self) -> bool:
+        """Whether a source writes the path `/`, and that has no usable backend."""
+        return self.can_close and any(not written.closed.path for written, _ in self.closed)
+
+    @property
     def flaws(self) -> set[Reason]:
         """Why paths are missing."""
         return {problem.reason for _, problem in self.broken}
@@ -246,8 +265,12 @@ class Routes:
         return bool(self.live) and is_unknown and key not in written.claim.guarded
 
     def with_meant_closings(self, backends: Sequence[Backend]) -> list[Backend]:
-        """Return a host's backends, in which a closed pattern closes what it means."""
-        meant = {path.key: path.closing or () for path, _ in self.closed if path.is_pattern}
+        """Return a host's backends, in which a pattern or a sign closes all that it means."""
+        meant = {
+            path.key: path.closing or ()
+            for path, _ in self.closed
+            if path.is_pattern or path.key in path.claim.guarded
+        }
         if not meant:
             return list(backends)
         by_backend = [

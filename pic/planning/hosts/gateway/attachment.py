@@ -166,10 +166,10 @@ class Parents:
         return attached, excluded
 
     def describe_misspelt_parent(self, route: HttpRoute) -> str:
-        """Return a warning if a route's parent is one letter away from a Gateway in the settings.
+        """Return a warning if a route's parent is nearly a Gateway in the settings; else "".
 
-        The result is empty if no name is that close, or if both Gateways exist, since then neither
-        name is a typo.
+        That is one letter away from it, or its name in another namespace. If both Gateways exist,
+        neither is a typo.
         """
         for ref in (parent for parent in route.parents if parent.kind == GATEWAY):
             for listed in self._listed_gateways:
@@ -177,7 +177,9 @@ class Parents:
                 both_exist = (
                     ref.key in self._parents and (GATEWAY, namespace, name) in self._parents
                 )
-                if not both_exist and is_one_edit(f"{ref.namespace}/{ref.name}", listed.gateway):
+                lacks_namespace = ref.name == name and ref.key not in self._parents
+                is_typo = is_one_edit(f"{ref.namespace}/{ref.name}", listed.gateway)
+                if lacks_namespace or (is_typo and not both_exist):
                     return (
                         f"the route names {ref}, but {wording.name_setting('gateways')} lists"
                         f" {listed.gateway}. Check both for a typo"

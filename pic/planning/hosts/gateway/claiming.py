@@ -150,10 +150,11 @@ class RouteClaims:
 
     def _select_routes(self) -> Iterator[_Route]:
         """Yield the HTTPRoutes that pic plans, and record why it ignores each of the others."""
-        for source in self._snapshot.ingresses:
-            spec = source.route
-            if spec is None:
+        for written in self._snapshot.ingresses:
+            if written.route is None:
                 continue
+            spec = direct.drop_unsettable_headers(written.route, self._snapshot)
+            source = written if spec is written.route else replace(written, route=spec)
             # The empty hostname stands for any host.
             hostnames = [names.normalise_or_keep(rule.host) for rule in source.rules] or [""]
             attached, excluded = self._parents.find_attachments(spec, source.namespace, hostnames)

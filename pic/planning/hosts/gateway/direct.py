@@ -8,6 +8,7 @@ from pic.core import wording
 from pic.core.text import format_first_names
 from pic.model.access_control.access import NO_ACCESS
 from pic.model.gateways import is_granted
+from pic.model.harmless import is_harmless_request_header
 from pic.model.ingress import (
     HttpRoute,
     Ingress,
@@ -48,6 +49,38 @@ def find_route_problem(
     return next(filter(None, obstacles), None)
 
 
+def drop_unsettable_headers(route: HttpRoute, snapshot: Snapshot) -> HttpRoute:
+    """Return a route that ignores each filter for harmless headers which the target cannot set."""
+    # An offline review has not asked Pangolin, and assumes that it can.
+    is_old = snapshot.published is not None and snapshot.published.response_headers is False
+    if snapshot.schema.access and not is_old:
+        return route
+    rules = []
+    for rule in route.rules:
+        kinds = ["(ResponseHeaderModifier)"]
+        headers = rule.headers
+        if not snapshot.schema.access and not list_sensitive_headers(headers):
+            kinds, headers = [*kinds, "(RequestHeaderModifier)"], None
+        dropped = [field for field in rule.filters if field.endswith(tuple(kinds))]
+        rules.append(
+            replace(
+                rule,
+                headers=headers,
+                response_headers=None,
+                filters=tuple(field for field in rule.filters if field not in dropped),
+                ignored=(*rule.ignored, *dropped),
+            )
+        )
+    return route._replace(rules=tuple(rules))
+
+
+def list_sensitive_headers(lines: Iterable[str] | None) -> tuple[str, ...]:
+    """Return the request headers that are not harmless."""
+    return tuple(
+        line for line in lines or () if not is_harmless_request_header(*line.split(": ", 1))
+    )
+
+
 def _find_path_obstacle(
     route: Ingress, rule: RouteRule, path: IngressPath, snapshot: Snapshot
 ) -> Problem | None:
@@ -62,13 +95,6 @@ def _find_path_obstacle(
             f" {format_first_names(beyond_operator, _MOST_FIELDS)}"
         )
         return make_unsupported_problem(what, wording.advise_api())
-    # An offline review has not asked Pangolin, and must still show the path.
-    published = snapshot.published
-    if rule.response_headers and published is not None and published.response_headers is False:
-        what = (
-            f"this version of Pangolin does not support the ResponseHeaderModifier of {rule.where}"
-        )
-        return make_unsupported_problem(what, "upgrade Pangolin to 1.24 or later")
     return _find_backend_problem(route, rule, snapshot)
 
 

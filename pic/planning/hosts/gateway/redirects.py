@@ -5,27 +5,18 @@ closed. One that hides nothing is left out, and the backend that would answer wi
 """
 
 from collections.abc import Iterable, Iterator, Sequence
-from urllib.parse import unquote
 
+from pic.model.harmless import is_harmless_redirect
 from pic.model.ingress import HttpRoute, Ingress, IngressPath, PathType, Redirect
 from pic.planning.hosts.gateway.attachment import Attachment
 
-_WELL_KNOWN = "/.well-known/"
-
 
 def is_harmless(path: IngressPath, redirect: Redirect | None, host: str) -> bool:
-    """Say whether a redirect leads from an exact path to one below it, or is a well-known one."""
+    """Say whether the redirect of a path at a host hides nothing."""
     if redirect is None or path.kind is PathType.IMPLEMENTATION_SPECIFIC:
         return False
-    if f"{path.path}/".startswith(_WELL_KNOWN):
-        return True
-    leads_below = redirect.path.startswith(f"{path.path.rstrip('/')}/") and (
-        ".." not in unquote(redirect.path).split("/")
-    )
-    is_same_host = redirect.hostname in ("", host)
-    return (
-        path.kind is PathType.EXACT and is_same_host and leads_below and redirect.path != path.path
-    )
+    destination = redirect.path if redirect.hostname in ("", host) else ""
+    return is_harmless_redirect(path.path, destination, is_exact=path.kind is PathType.EXACT)
 
 
 def find_upgraded_paths(

@@ -18,7 +18,7 @@ from pic.model.access_control.access import ALLOW
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.marks import FlagMark
 from pic.model.notices import Problem, Reason
-from pic.model.register import HostEntry
+from pic.model.register import GuardedPath, HostEntry, hash_source
 from pic.model.resources import Resource
 from pic.model.signs import Sign, SignedPath, Strength
 from pic.model.troubles import Cause
@@ -48,6 +48,7 @@ class SignJudge:
     Attributes:
         resource: Its resource if no sign counted.
         routing: The paths of all its claims.
+        lacks_middlewares: Whether pic may not list Middlewares.
         leaves_protecting_proxy: Whether the guard holds its new backends, for the filters of the
             proxy that it has led to.
         plan_resource: Plans the host again with other claims, and returns its obstacles too.
@@ -59,6 +60,7 @@ class SignJudge:
     entry: HostEntry | None
     routing: Routes
     middlewares: Middlewares
+    lacks_middlewares: bool
     mode: ForeignProtection
     notices: NoticeLog
     leaves_protecting_proxy: bool
@@ -75,7 +77,12 @@ class SignJudge:
             hashes.update(excuse.hashes)
             counted += self._count_signs(claim, [it for it in signs if it not in excuse.signs])
         signed = (*self._list_signed_paths(counted), *self._list_open_patterns())
-        merged = replace(self.merged, signed_paths=signed, excused_signs=tuple(sorted(hashes)))
+        merged = replace(
+            self.merged,
+            signed_paths=signed,
+            guarded_paths=tuple(self._list_guarded_paths(counted)),
+            excused_signs=tuple(sorted(hashes)),
+        )
         return self._restrain_paths(merged, counted)
 
     def _look_up_signs(self, claim: Claim) -> list[Sign]:
@@ -221,6 +228,13 @@ class SignJudge:
                     closing=path.closing if self._is_sure(counted) else None,
                 )
 
+    def _list_guarded_paths(self, all_counted: Sequence[_Counted]) -> Iterator[GuardedPath]:
+        """Yield the paths that a sure sign closes, unless something else keeps strangers out."""
+        for counted in all_counted:
+            if (path := counted.path) and self._is_enforced(counted) and self._is_sure(counted):
+                closing = tuple(dict.fromkeys((*(path.closing or ()), path.closed)))
+                yield GuardedPath(closing, hash_source(path.claim.ingress.about))
+
     def _list_open_patterns(self) -> Iterator[SignedPath]:
         """Yield each pattern without a backend that pic cannot close, if another path answers."""
         for path, _ in self.routing.closed:
@@ -301,7 +315,9 @@ class SignJudge:
         request = self.merged.protection_request
         if is_closed:
             return "pic closes {} unless a login keeps strangers out"
-        if request and not request.is_met_by(self._policy):
+        live = self.merged.claimed.live
+        loses_login = live and live.policy.has_login and not self._policy.has_login
+        if loses_login or (request and not request.is_met_by(self._policy)):
             return "{} would be public"
         return (
             "strangers reach a part of {}" if self._has_own_exception(counted) else "{} is public"
@@ -311,7 +327,11 @@ class SignJudge:
         """Return the cause for the signs at some paths. `of_claim` has all of their source."""
         signs = [sign for each in counted for sign in each.signs]
         shown = self._name_paths(of_claim)
-        return texts.make_cause(of_claim[0].claim, signs, shown, has_login=self._policy.has_login)
+        cause = texts.make_cause(of_claim[0].claim, signs, shown, has_login=self._policy.has_login)
+        # Nobody can accept what pic may not list, because no run would see it become a login.
+        if any(it.is_unread and (self.lacks_middlewares or not it.middleware) for it in signs):
+            return replace(cause, facts=(), is_unread=True)
+        return cause
 
     def _name_paths(self, counted: Sequence[_Counted]) -> set[str]:
         """Return some paths for a message; none if they stand for the whole host."""

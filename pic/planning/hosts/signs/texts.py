@@ -34,7 +34,9 @@ def make_cause(
     text = (
         f"{format_first_names(names)} {'has' if len(names) == 1 else 'have'} no effect in Pangolin"
     )
-    facts = tuple(dict.fromkeys(fact for sign in signs for fact in _list_facts(sign)))
+    of_signs = dict.fromkeys(fact for sign in signs for fact in _list_facts(sign))
+    concerned = sorted(paths or {path.path or "/" for path in claim.paths} or ["/"])
+    facts = tuple(f"{fact} at {path}" for fact in of_signs for path in concerned)
     fix = _advise(claim, signs, describe_paths(paths), has_login=has_login)
     cause = Cause(Reason.FOREIGN_PROTECTION, text, fix, facts=facts)
     return cause.with_source(claim.ingress.annotated_title)

@@ -308,6 +308,8 @@ def compute_effect(
     text = value or ""
     if not is_switched_on(row.topic, text):
         return AnnotationEffect.NONE
+    if row.key == peers.BLUEPRINT and not peers.BLUEPRINT_LOGIN.search(text):
+        return AnnotationEffect.NONE
     if row.topic not in (Topic.SNIPPET, Topic.CONDITIONS):
         return row.effect
     return AnnotationEffect.PROTECTS if values.protects(controller, row, text) else row.effect
@@ -351,6 +353,8 @@ def find_row(key: str) -> _Match | None:
     # Traefik ignores the case of a name.
     if key.startswith(proxies.TRAEFIK.prefixes) and key != key.lower():
         match = find_row(key.lower())
+    elif peers.NEWT_KEY.match(key):
+        match = find_row(peers.NEWT_KEY.sub(peers.NEWT_RESOURCE, key))
     elif LOOK_ALIKES.resolve_key(key):
         return None
     elif start := max(filter(key.startswith, open_ended), key=len, default=""):

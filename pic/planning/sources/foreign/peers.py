@@ -1,5 +1,7 @@
 """Lists the annotations of the other controllers for Pangolin."""
 
+import re
+
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.model.pass_through import OPTIONS
 from pic.planning.sources.foreign.table import Controller
@@ -108,6 +110,32 @@ NEWT_SIDECAR = Controller(
     kinds=(HTTP_ROUTE, SERVICE),
 )
 
+# A key has the name of a resource in its middle, and several spellings of its start.
+NEWT_KEY = re.compile(r"\Apangolin\.(net/)?(public|proxy)-resources\.(?!NAME\.)[^.]+\.")
+NEWT_RESOURCE = "pangolin.net/public-resources.NAME."
+BLUEPRINT = "pangolin.net/blueprint"
+# A blueprint is no YAML until newt has filled in its variables. A snapshot stores it as "true".
+BLUEPRINT_LOGIN = re.compile(
+    r"""\Atrue\Z | ^[^#\n]*\b(sso-enabled|password|pincode|basic-auth|whitelist-users|policy)
+    ["']?\s*:(?![ \t]*["']?(false|null|\[\]))""",
+    re.VERBOSE | re.MULTILINE,
+)
+NEWT = Controller(
+    "newt",
+    "newt",
+    source="https://github.com/fosrl/newt",
+    prefixes=(),
+    classes=(),
+    table="",
+    others=f"""
+    {BLUEPRINT} | login | declares resources, and counts if one has a login
+    {NEWT_RESOURCE}auth.* | login | requires a login
+    {NEWT_RESOURCE}policy | login | names a shared policy
+    {NEWT_RESOURCE}rules.* | denied | allows or denies visitors
+    """,
+    kinds=(SERVICE,),
+)
+
 # It takes routes by the class of their Gateway, which pic does not read, so each route may be its.
 P3L1 = Controller(
     "p3l1",
@@ -155,5 +183,5 @@ UNLISTED = Controller(
     kinds=(INGRESS, HTTP_ROUTE, SERVICE),
 )
 
-PEERS = (CORELYR, HOME_OPERATIONS, NEWT_SIDECAR, P3L1, DXAS90)
+PEERS = (CORELYR, HOME_OPERATIONS, NEWT_SIDECAR, NEWT, P3L1, DXAS90)
 KEYS = frozenset(row.key for peer in PEERS for row in peer.rows)

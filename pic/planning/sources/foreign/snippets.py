@@ -9,6 +9,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
+from pic.model.harmless import is_harmless_redirect
+
 
 class SnippetCheck(StrEnum):
     """The kind of check in a piece of configuration. Of several, the last in this order counts.
@@ -100,6 +102,11 @@ _HIDES_NOTHING = _compile_alternatives(r"""
     \$(scheme|https|\w*host|\w*_proto|request_method|http_user_agent)\b
     \.well-known robots\.txt security\.txt favicon \s=\s["']?/["']?\s*\)?$ \^/\$
 """)
+# A block for a single path: `location = /docs`, `if ($uri = /docs)` or `if ($uri ~ ^/docs$)`.
+_EXACT_BLOCK = re.compile(
+    r"(?:location|if \( ?\$(?:request_)?uri) (?:= ?(/[^\s)]*)|~\*? \^(/[\w/-]*)\$) ?\)?"
+)
+_OWN_ORIGIN = re.compile(r"\A(\$scheme|https)://\$(http_|best_http_)?host")
 _LOGINS = {
     "auth_basic": SnippetCheck.LOGIN,
     "auth_jwt": SnippetCheck.LOGIN,
@@ -188,7 +195,18 @@ class _Nginx:
             is_redirect = arguments[-1] in ("permanent", "redirect")
             if not (is_redirect and _EVERY_PATH.fullmatch(arguments[0])):
                 return False
+        if name == "return" and self._redirects_below(arguments[-1]):
+            return False
         return not any(map(_HIDES_NOTHING.search, self._open_blocks))
+
+    def _redirects_below(self, url: str) -> bool:
+        """Say whether a redirect is in the block of a single path, and leads to one below that."""
+        for block in filter(None, map(_EXACT_BLOCK.fullmatch, self._open_blocks)):
+            path = block[1] or block[2]
+            destination = _OWN_ORIGIN.sub("", url).replace("$uri", path)
+            if is_harmless_redirect(path, destination, is_exact=True):
+                return True
+        return False
 
     def _classify_directive(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
         """Return the kind of check that one directive applies to visitors.

@@ -69,7 +69,7 @@ def lacking(
 @pytest.mark.parametrize("output", ["text", "markdown"])
 @pytest.mark.parametrize("controller", foreign_annotations.CONTROLLERS, ids=lambda it: it.name)
 def test_each_row_of_a_controller(printed: Printed, controller: Controller, output: str) -> None:
-    body = ingress() if INGRESS in controller.kinds else route()
+    body = {INGRESS: ingress(), SERVICE: service({})}.get(controller.kinds[0], route())
     objects = [
         with_metadata(body, name=f"web{number}", annotations=written(row))
         for number, row in enumerate(controller.rows)

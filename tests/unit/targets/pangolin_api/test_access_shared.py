@@ -33,7 +33,7 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
         ),
         ((ALLOW | SSO, SSO), Access(rules=(parse_rule("pass ip 192.0.2.1"),)), {"rules"}),
         ((ALLOW | SSO, {}), Access(rules=(parse_rule("allow ip 192.0.2.1"),)), {"sso"}),
-        ((MAIL, {}), Access(emails=("a@example.com",)), set()),
+        ((MAIL, {}), Access(emails=("a@example.com",)), {"login"}),
         ((ROLE, SSO), Access(roles=("Member",), users=()), set()),
     ],
 )
@@ -55,7 +55,8 @@ def test_a_login_that_joins_a_live_host_ends_the_ways_around_it(publisher: Publi
     publisher.deploy()
     publisher.ingresses(first, ingress("two", HOST, **SSO))
 
-    joined = publisher.deploy()
+    [held] = publisher.read_context().plan.held
+    joined = publisher.deploy(acknowledge=held.digest)
 
     server = publisher.server
     reached = [server.reach(HOST, visitor=Visitor(ip)) for ip in ("192.0.2.1", "192.0.2.2")]

@@ -1,4 +1,4 @@
-"""Pins the digest of each kind of change, as release 0.7.0 computes it.
+"""Pins the digest of each kind of change, as the first release with that kind computes it.
 
 Digests hash the texts of `pic.model.formats`. A failure here means that an upgrade would void
 approvals. Do not update the literal: restore the format, and reword only the message.
@@ -32,6 +32,8 @@ DIGESTS = {
     "unread rules end": "639ddb3ed64b59d9",
     "take-over with other paths": "48e56f21a726f930",
     "second name": "79650046ea950b69",
+    "sign of a closed path ends": "e2f0b03bcbafee32",
+    "opt-out of a Gateway ends": "232d057d5ad952d4",
     "removal": "95f59c4afbd2aa6c",
     "removal of a record": "4c2d57fa706765e8",
     "deletion of access from the dashboard": "ae011e52b5d02b9a",

@@ -72,14 +72,15 @@ def test_headers_are_set_and_removed_in_both_directions() -> None:
     assert (access.headers, access.response_headers) == (("Cookie: ", "Range: "), ("A: b", "Via: "))
 
 
-@pytest.mark.parametrize(("can", "refused"), [(True, False), (None, False), (False, True)])
-def test_response_headers_need_a_server_that_has_them(*, can: bool | None, refused: bool) -> None:
+@pytest.mark.parametrize("can", [True, None, False])
+def test_response_headers_are_left_out_for_a_server_that_lacks_them(*, can: bool | None) -> None:
     parsed = http_route.parse_route(route(filtered("ResponseHeaderModifier", remove=["Via"])))
-    (only_rule,) = parsed.route.rules
     snapshot = Snapshot(schema=SCHEMA_API, published=Published(response_headers=can))
-    problem = direct.prepare_path(parsed, only_rule, only_rule.paths[0], snapshot).obstacle
 
-    assert says(problem.message, "1.24") if refused else problem is None
+    (only_rule,) = direct.drop_unsettable_headers(parsed.route, snapshot).rules
+
+    expected = (None, 1) if can is False else (("Via: ",), 0)
+    assert (only_rule.response_headers, len(only_rule.ignored)) == expected
 
 
 def test_exact_wins_then_the_longest_prefix_then_the_oldest_route() -> None:

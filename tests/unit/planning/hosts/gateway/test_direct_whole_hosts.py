@@ -61,15 +61,7 @@ def test_a_rule_of_another_namespace_counts_only_with_a_grant(target: str) -> No
     assert World(targets=target).see(gateway(), route(), other, grant) == {}
 
 
-@pytest.mark.parametrize(
-    "sources",
-    [
-        [route(TEAM, rule())],
-        [route(TEAM), ingress()],
-        [route(filtered("RequestHeaderModifier", "/a", remove=["Range"]), rule())],
-        [route(filtered("ResponseHeaderModifier", "/a", remove=["Via"])), ingress()],
-    ],
-)
+@pytest.mark.parametrize("sources", [[route(TEAM, rule())], [route(TEAM), ingress()]])
 def test_a_new_host_closes_the_paths_whose_headers_not_all_rules_have(
     sources: list[Object],
 ) -> None:
@@ -80,3 +72,20 @@ def test_a_new_host_closes_the_paths_whose_headers_not_all_rules_have(
     assert [backend.is_closed for backend in resource.spec.targets] == [True, False]
     assert (resource.spec.access.headers, resource.spec.access.response_headers) == (None, None)
     assert {reason for _, reason in world.reasons} == {"RouteUnsupported"}
+
+
+@pytest.mark.parametrize(
+    "sources",
+    [
+        [route(filtered("RequestHeaderModifier", "/a", remove=["Range"]), rule())],
+        [route(filtered("ResponseHeaderModifier", "/a", remove=["Via"])), ingress()],
+    ],
+)
+def test_all_paths_serve_if_the_rules_differ_only_in_harmless_headers(sources) -> None:
+    world = World(targets="pangolin-api")
+
+    assert world.see(gateway(), *sources) == EXPOSED
+    (resource,) = world.plan.resources
+    assert [backend.is_closed for backend in resource.spec.targets] == [False, False]
+    assert (resource.spec.access.headers, resource.spec.access.response_headers) == (None, None)
+    assert {reason for _, reason in world.reasons} == {"TargetCannot"}
