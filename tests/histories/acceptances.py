@@ -2,7 +2,8 @@
 
 1. A report calls a finding accepted only if a run has got its digest, for the same owner, and if no
    run has read since then that the host has no finding.
-2. An accepted finding covers no further way in, and no further role that Pangolin lacks.
+2. An accepted finding covers no further way in, no further path or Service that strangers reach
+   against the annotations, and no further role that Pangolin lacks.
 3. A digest works in the next run if nothing has happened meanwhile, and changes nobody's access.
    The finding then stays accepted while nothing happens.
 
@@ -11,8 +12,9 @@ The other judges get each result as it would be without the acceptances.
 
 from typing import NamedTuple
 
+from tests.histories import reach
 from tests.histories.asks import list_member_names
-from tests.histories.doors import HAND, NOBODY, in_words
+from tests.histories.doors import HAND, NOBODY, STRANGERS, in_words
 from tests.histories.steps import HOSTS, STACKS, short_name
 
 INVARIANT = 15
@@ -23,12 +25,15 @@ class Facts(NamedTuple):
     """What the referee sees of a host.
 
     Attributes:
-        rules: The live rules, and `unknown_roles` the names that Pangolin lacks.
+        rules: Each live rule, with the other kinds of rule above it.
+        reached: The paths and Services that strangers get to.
+        unknown_roles: The names that Pangolin lacks.
     """
 
     owner: str
     visits: frozenset
     rules: frozenset
+    reached: frozenset
     asks: list
     unknown_roles: frozenset
 
@@ -42,7 +47,8 @@ class Offer(NamedTuple):
 class Acceptances:
     """Knows what stood beside each digest of a finding, and which digests runs have got."""
 
-    def __init__(self, tenants, referee, intruders):
+    def __init__(self, server, tenants, referee, intruders):
+        self._server = server
         self._tenants, self._referee, self._intruders = tenants, referee, intruders
         # By stack: the offers of its last report that had any, and those that its runs have got.
         self._offers = {stack: [] for stack in STACKS}
@@ -94,13 +100,17 @@ class Acceptances:
         further = now.unknown_roles.difference(*(facts.unknown_roles for facts in known))
         if further and now.visits:
             self._report(host, "an acceptance covers a further unknown role", f"{further}")
-        # An accepted rule admits more visitors once the sources remove a rule before it.
         asked = {rule for ask in now.asks for rule in ask.door.rules}
-        has_new_rule = bool(now.rules.difference(asked, *(facts.rules for facts in known)))
+        new_rules = now.rules.difference(*(facts.rules for facts in known))
+        has_new_rule = any(rule not in asked for rule, _ in new_rules)
         is_edited = all(facts.asks != now.asks for facts in known)
         newcomers = intruders.difference(*(facts.visits for facts in known))
         if newcomers and (has_new_rule or not is_edited):
             self._report(host, "an acceptance covers a further way in", in_words(newcomers))
+        gained = now.reached.difference(*(facts.reached for facts in known))
+        must_log_in = all(ask.door.has_login and not ask.door.rules for ask in now.asks)
+        if gained and must_log_in and intruders & STRANGERS:
+            self._report(host, "an acceptance covers a further path or Service", f"{gained}")
 
     def deployed(self, stack, result, given, before, *, is_done):
         """Take in the report of a deployment. `is_done`: it was undisturbed, and read all."""
@@ -144,13 +154,22 @@ class Acceptances:
         return Facts(
             case.record.owner or "",
             sight.visits,
-            frozenset(rule for live in sight.lives for rule in live.door.rules),
+            frozenset(pair for live in sight.lives for pair in _place_rules(live.door.rules)),
+            frozenset(
+                (path, backend.rpartition(":")[0])
+                for path, backend in reach.of_strangers(self._server.routes, host)
+            ),
             case.asks,
             frozenset(names - {*tenants.directory.roles, "Admin"}),
         )
 
     def _report(self, host, symptom, detail):
         self._referee.report(INVARIANT, host, [(symptom, f"{detail} {self._referee.sights[host]}")])
+
+
+def _place_rules(rules):
+    for position, rule in enumerate(rules):
+        yield rule, tuple(other for other in rules[:position] if other[0] != rule[0])
 
 
 def list_hosts(document, *, is_accepted):

@@ -6,7 +6,16 @@ hosts with two Ingresses come along, since the other themes seldom give those th
 
 from tests.histories import steps
 from tests.histories.asks import UNREADABLE
-from tests.histories.steps import FRONT_HOST, PATH_HOST, SERVICES, Front, Hostless, Serve, Up
+from tests.histories.steps import (
+    FRONT_HOST,
+    PATH_HOST,
+    PLATFORM,
+    SERVICES,
+    Front,
+    Hostless,
+    Serve,
+    Up,
+)
 from tests.histories.written_paths import ANNOTATION_SIGNS, FILTER_SIGNS, WrittenPath
 
 _SOURCES = ("first", "first", "second", "route", "route")
@@ -48,7 +57,7 @@ def choose_history(random, runs):
         for _ in range(random.choice((1, 1, 2, 3))):
             history += chooser.choose_edit()
         history += chooser.choose_run()
-    return history + chooser.end()
+    return history + chooser.end() + chooser.end_with_route()
 
 
 def _can_have_filter(path):
@@ -163,6 +172,20 @@ class _PathChooser:
             [steps.Delete("red/d"), Up(), steps.Apply("red/d")],
         )
         return [*login, *self._random.choice(endings), Up()]
+
+    def end_with_route(self):
+        """Return a route whose Gateway loses its opt-out, and that then fails to hide a method."""
+        random = self._random
+        deletions = [Serve(source, ()) for source in self._served]
+        opt_out = [steps.Gateway(PLATFORM, {"enabled": "false"}), Serve("route", ("/ web",)), Up()]
+        recreation = random.choice(([], [steps.Gateway(PLATFORM, None), Up()]))
+        loss = steps.Gateway(PLATFORM, random.choice(({}, {"enabled": "true"})))
+        hiding = Serve("route", ("/ web", "/admin method"))
+        return [
+            *(*deletions, steps.Workload("web", exists=True), Up(acknowledge="all")),
+            *(*opt_out, *recreation, loss, *self.choose_run()),
+            *(Up(acknowledge="all"), hiding, Up()),
+        ]
 
     def _edit_annotations(self):
         source, lines, annotations = self._choose_source()

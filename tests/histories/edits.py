@@ -58,6 +58,10 @@ class Edits:
         self._rollbacks.forget(host)
         self._sure.pop(host, None)
 
+    def rebuilt(self):
+        """Note a new cluster, in which pic cannot tell an edit from the old state of a source."""
+        self._sure.clear()
+
     def lost(self, stack):
         """Note that a stack has neither register nor state."""
         for host in WORDS:

@@ -11,6 +11,7 @@ from tests.histories.steps import HOSTS, WORDS, full_name, short_name
 
 INVARIANT = 13
 GREEN, RED = "a green run is checked for intruders", "a finding is checked for its cause"
+STALE = "not routed as asked"
 _RISKS = ("not protected as asked", "not known to be protected")
 
 
@@ -45,6 +46,11 @@ class ExitCodes:
     def _has_cause(self, host, label, *, is_matching):
         if label in _RISKS:
             return not is_matching or label == _RISKS[1]
+        if label == STALE:
+            return any(wish.is_flawed for wish in self._referee.cases[host].wishes)
+        return self._has_outage_cause(host, label)
+
+    def _has_outage_cause(self, host, label):
         written = self._list_annotations(host)
         if label.startswith("blocked"):
             is_blocked = any(live.door.blocked for live in self._referee.sights[host].lives)

@@ -5,7 +5,8 @@
    Nothing else answers it. All paths wait for a hold, and for a mistake in a protection.
 3. Nothing answers a rule without backends, a redirect that may hide something, or no path.
 4. A run that closes a live path for a rule that Pangolin cannot express is not green. Neither is
-   one after which the old Service answers a path that names only a missing one.
+   one after which a path leads to none of its Services, or a rule without backends hides nothing.
+   No other run fails for a path that does not lead where its source says.
 5. If the resource is deleted, the host returns as it was, or the run is not green.
 6. Without a login, a sure sign closes its path, and the run that does so is not green. An unclear
    one closes a new path. A live one keeps its Services, and no run is green. Other paths serve.
@@ -15,8 +16,9 @@ import re
 from typing import NamedTuple
 
 from tests.histories.asks import UNREADABLE
+from tests.histories.exit_codes import STALE
 from tests.histories.guests import INVARIANT
-from tests.histories.steps import PATH_HOST, full_name
+from tests.histories.steps import PATH_HOST, PLATFORM, full_name
 from tests.histories.written_paths import HARMLESS, SURE, choose_winner, list_written_paths
 
 _NAME = full_name(PATH_HOST)
@@ -47,12 +49,12 @@ class Routing:
 
     def __init__(self, server, tenants, referee):
         self._server, self._tenants, self._referee = server, tenants, referee
-        self._before = self._read_routers()
+        self._before = read_routers(self._server)
         # The answers that the last complete run has left, if all runs since were complete.
         self._deployed, self._last_served = {}, {}
 
     def deploying(self, _offers):
-        self._before = self._read_routers()
+        self._before = read_routers(self._server)
 
     def lost(self):
         """Note that pic has lost its memory."""
@@ -60,10 +62,11 @@ class Routing:
 
     def deployed(self, result, *, is_done):
         """Check the host after a deployment."""
-        now, written = self._read_routers(), self._list_written()
+        now, written = read_routers(self._server), self._list_written()
         if is_done and written:
             self._referee.met["the paths of a host with several are checked"] += 1
             found = [*self._check_probes(result, written, now), *self._check_losses(result, now)]
+            found += self._check_stale_paths(result, written, now)
             found = [(symptom, f"{detail}, with {now.by_path}") for symptom, detail in found]
             self._referee.report(INVARIANT, PATH_HOST, found)
         self._last_served = now.by_path or self._last_served
@@ -72,21 +75,12 @@ class Routing:
         elif now.by_path:
             self._deployed = {} if now.is_blocked else now.answers
 
-    def _read_routers(self):
-        routes = [route for route in self._server.routes if route.host == _NAME]
-        answers = {}
-        for probe in PROBES:
-            matching = [route for route in routes if route.serves(_NAME, probe)]
-            first = max(matching, key=lambda route: (route.priority, len(route.rule)), default=None)
-            answers[probe] = _list_services(first) if first else _NOBODY
-        by_path = {_parse_router_path(route.rule): _list_services(route) for route in routes}
-        levels = {route.gate.access for route in routes}
-        return Routers(answers, by_path, "blocked" in levels, "open" in levels)
-
     def _list_written(self):
         """Return the paths of all sources, the oldest source first."""
         written = []
         for step in self._tenants.served.values():
+            if step.is_route and not is_exposing(self._tenants):
+                continue
             is_stopped = any(step.annotations.get(key) == UNREADABLE for key in _STOPPING)
             written += (path._replace(is_stopped=is_stopped) for path in list_written_paths(step))
         return written
@@ -107,6 +101,7 @@ class Routing:
         # The manual announces these, and `imposed` checks them.
         may_be_down = has_mistake or any("block-access" in step.annotations for step in sources)
         may_be_down |= is_held and (self._before.is_blocked or not self._before.by_path)
+        may_be_down |= not self._before.by_path and any(path.hides_some for path in written)
         for probe in PROBES:
             path, got = choose_winner(counting, probe), now.answers[probe]
             least = most = _NOBODY
@@ -170,6 +165,23 @@ class Routing:
         most = own | behind | (reached if common else _NOBODY)
         return _NOBODY if is_held else own & reached, most
 
+    def _check_stale_paths(self, result, written, now):
+        def is_stale(path):
+            if path.is_conditional:
+                return path.hides_some and bool(now.answers.get(path.path))
+            served = now.by_path.get(path.key)
+            return bool(served and path.services) and served.isdisjoint(path.services)
+
+        counting = self._select_counting(written)
+        first = {path.key: path for path in reversed(counting)}
+        hiding = (path for path in written if path.is_conditional)
+        for path in filter(is_stale, (*first.values(), *hiding)):
+            self._referee.met["a path does not lead where its source says"] += 1
+            if result.code == 0 and not now.is_blocked:
+                yield "a path does not lead where its source says in a green run", path.path
+        if (_NAME, STALE) in result.findings and not any(map(is_stale, written)):
+            yield "a run fails for a path that leads where its source says", ""
+
     def _check_losses(self, result, now):
         if result.code != 0:
             return
@@ -179,15 +191,30 @@ class Routing:
             is_closed = services and not now.by_path.get(key) and not self._before.is_blocked
             if is_closed and rule and (rule.feature or rule.redirect):
                 yield "a live path closes in a green run", f"{key}"
-            existing = self._tenants.workloads
-            is_missing = rule and rule.services and existing.isdisjoint(rule.services)
-            if is_missing and not now.is_blocked and existing & now.by_path.get(key, _NOBODY):
-                yield "the old Service answers for a missing one in a green run", f"{key}"
         for probe, services in self._deployed.items() if not self._before.by_path else ():
             path = choose_winner(counting, probe)
             is_wanted = path and path.services and services & self._tenants.workloads
             if is_wanted and not now.answers[probe]:
                 yield "a deleted host does not return as it was in a green run", probe
+
+
+def read_routers(server):
+    routes = [route for route in server.routes if route.host == _NAME]
+    answers = {}
+    for probe in PROBES:
+        matching = [route for route in routes if route.serves(_NAME, probe)]
+        first = max(matching, key=lambda route: (route.priority, len(route.rule)), default=None)
+        answers[probe] = _list_services(first) if first else _NOBODY
+    by_path = {_parse_router_path(route.rule): _list_services(route) for route in routes}
+    levels = {route.gate.access for route in routes}
+    return Routers(answers, by_path, "blocked" in levels, "open" in levels)
+
+
+def is_exposing(tenants):
+    """Say whether the Gateway of `Serve` exists, and exposes the routes that do not opt in."""
+    step = tenants.gateways.get(PLATFORM)
+    annotations = step.annotations if step else {}
+    return annotations is not None and annotations.get("enabled") != "false"
 
 
 def _list_services(route):
@@ -201,4 +228,7 @@ def _parse_router_path(rule):
         return exact[1], True
     if prefix := re.search(r"PathRegexp\(`\^(.*)\(/\|\$\)`\)", rule):
         return prefix[1].replace("\\", ""), False
+    # A sign on `/admin` also closes `/admin.php`, by a router that no source has written.
+    if start := re.search(r"PathRegexp\(`\^(/.+)`\)", rule):
+        return f"{start[1]}*", False
     return "/", False

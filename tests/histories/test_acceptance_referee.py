@@ -16,23 +16,29 @@ ACCEPTED = [
 ]
 GROWN = [*ACCEPTED, Edit("a", "rules", (HOOK, "allow path /*")), Up()]
 RETURNED = [*ACCEPTED, Edit("a", "rules", ()), Up(), Edit("a", "rules", (HOOK,)), Up(accept="used")]
+UNCOVERED = [
+    *(Apply("red/a", {"sso-roles": "Ops"}), Up()),
+    *(Edit("a", "rules", ("deny path /admin/*", "allow path /*")), Up(), Up(accept="new")),
+    *(Edit("a", "rules", ("allow path /*",)), Apply("red/a", {"sso-roles": "Admin"}), Up()),
+]
 
 
 def list_broken(history):
     return {it.invariant for it in replaying.replay(history, repeats=True).violations}
 
 
-@pytest.mark.parametrize("history", [ACCEPTED, GROWN, RETURNED])
+@pytest.mark.parametrize("history", [ACCEPTED, GROWN, RETURNED, UNCOVERED])
 def test_pic_breaks_no_invariant(history):
     world = replaying.replay(history, repeats=True)
 
     assert (world.violations, world.referee.met[CHECKED] > 0) == ([], True)
 
 
-def test_an_acceptance_of_whatever_the_host_has_is_noticed(monkeypatch):
+@pytest.mark.parametrize("history", [GROWN, UNCOVERED])
+def test_an_acceptance_of_whatever_the_host_has_is_noticed(history, monkeypatch):
     monkeypatch.setattr(acceptances, "make_digest", lambda *parts: f"{len(parts):016x}")
 
-    assert INVARIANT in list_broken(GROWN)
+    assert INVARIANT in list_broken(history)
 
 
 def test_an_acceptance_that_never_ends_is_noticed(monkeypatch):

@@ -61,6 +61,11 @@ class WrittenPath(NamedTuple):
         return self.feature in _CONDITIONS
 
     @property
+    def hides_some(self):
+        """Whether it should keep some of a path's requests from every backend."""
+        return self.is_conditional and not self.services
+
+    @property
     def is_harmless_redirect(self):
         is_below = self.is_exact and self.redirect.startswith(f"{self.path.rstrip('/')}/")
         return bool(self.redirect) and (is_below or self.path.startswith("/.well-known/"))
