@@ -19,6 +19,7 @@ class Cause:
         fix: What to do, as sentences without the last full stop; empty if `text` says it.
         facts: What a person accepts with it. The register stores their hashes, so they have no
             prose. A cause without facts cannot be accepted.
+        extent: Clauses with those of its facts that `text` leaves out, since they differ by host.
         source: The title of the object that has the mistake; empty if there is none.
         is_unread: Whether it is a failed request, which may hide other causes.
     """
@@ -28,6 +29,7 @@ class Cause:
     fix: str = field(default="", compare=False)
     _: KW_ONLY
     facts: tuple[str, ...] = field(default=(), compare=False)
+    extent: tuple[str, ...] = field(default=(), compare=False)
     source: str = field(default="", compare=False)
     is_unread: bool = field(default=False, compare=False)
 

@@ -1,6 +1,6 @@
 """Warns of the edits from Pangolin's dashboard that a plan undoes. No I/O."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 
 from pic.core.text import format_first_names, join_with_and
 from pic.model.access_control.access import CREDENTIALS
@@ -23,8 +23,13 @@ _REPAIRABLE = {
 }
 
 
-def list_repair_notices(request: PlanRequest, plan: Plan) -> Iterator[Notice]:
-    """Yield a warning for each repaired host, and each list that loses a name from others."""
+def list_repair_notices(
+    request: PlanRequest, plan: Plan, renamed: Collection[str]
+) -> Iterator[Notice]:
+    """Yield a warning for each repaired host, and each list that loses a name from others.
+
+    `renamed` has the hosts whose resource someone has given another domain.
+    """
     memory = request.memory
     lives = {live.key: live for live in request.snapshot.live}
     for resource in plan.resources:
@@ -35,7 +40,8 @@ def list_repair_notices(request: PlanRequest, plan: Plan) -> Iterator[Notice]:
         if not memory.is_confirmed(live.host) or memory.is_inferred(live.host):
             continue
         about = resource.owners[0].about if resource.owners else live.about
-        if repaired := list(_list_repaired_parts(resource, live, entry)):
+        domain = ["domain"] if live.host in renamed else []
+        if repaired := [*domain, *_list_repaired_parts(resource, live, entry)]:
             message = (
                 f"someone has changed the {join_with_and(repaired)} of {resource.host} in"
                 " Pangolin's dashboard, or has restored a backup, and pic undoes that. To keep such"

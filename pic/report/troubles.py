@@ -214,6 +214,8 @@ def _build_blocks(group: Sequence[Trouble], approval: Approval) -> list[Block]:
     if note := _WORDS[last.effect].note:
         lines.append(f"note    {note}")
     if len(group) == 1 and last.digest:
+        extent = dict.fromkeys(clause for cause in last.causes for clause in cause.extent)
+        lines += [f"extent  {'; '.join(extent)}"] if extent else []
         lines.append(f"accept  {describe_acceptance(last)}: {approval(last.digest)}")
     elif last.digest:
         stays = _WORDS[last.effect].stays

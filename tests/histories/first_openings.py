@@ -56,7 +56,8 @@ class FirstOpenings:
             self._referee.met[SIGN_LOST] += 1
             if now.is_public and now.answers[key[0]] - self._closed[key]:
                 yield "a path that was never public opens without an approval", f"{key}"
-        if written == self._public and "that was never public" in " ".join(result.err.split()):
+        said = " ".join((result.out + result.err).split())
+        if written == self._public and "which was never public" in said:
             yield "a path that was public waits for an approval", f"{self._closed}"
 
     def _check_opt_out(self, now):

@@ -113,7 +113,7 @@ class Imposed:
         was_public = self._is_public.get(host)
         is_blocked = not admits_admin
         # `routing` checks the block of a host of which no path serves.
-        said = " ".join(result.err.split())
+        said = " ".join((result.out + result.err).split())
         if is_blocked and ("closed or dropped each path" in said or "never public" in said):
             return
         is_waiting = host == PATH_HOST and result.held.get(full_name(host), set()) - {"weakened"}

@@ -63,3 +63,10 @@ def test_a_route_that_opens_with_the_loss_of_an_opt_out_is_noticed(monkeypatch):
     monkeypatch.setattr(OptOuts, "find_changes", lambda *_: ())
 
     assert "has not opted in" in list_symptoms(LOST_OPT_OUT)
+
+
+def test_a_host_without_another_path_stays_blocked_while_its_first_opening_is_held():
+    switch = [Serve("first", ("/ green",), AUTH_URL), Up(), Serve("first", ("/ green",))]
+    history = [Apply("blue/c"), Serve("first", ("/ web",)), Up(), *switch, *APPROVAL]
+
+    assert replaying.replay(history, repeats=True).violations == []

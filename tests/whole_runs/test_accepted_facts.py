@@ -65,6 +65,16 @@ def test_an_accepted_allow_fails_again_if_strangers_reach_a_further_service(app,
     assert (app.job().code, bool(app.answer(path))) == (code, code == FAILED)
 
 
+def test_a_finding_shows_the_rules_and_the_services_that_its_digest_accepts(app):
+    app.write({"/": "web", "/api/v2": "other", "/admin": "admin"}, sso_roles="Ops")
+    app.deploy()
+
+    app.edit("rules", (DENIAL, API))
+
+    extent = f"{API} below {DENIAL}; strangers get to /api/v2 → other, / → web"
+    assert extent in app.job().err
+
+
 def test_a_middleware_that_pic_may_not_list_cannot_be_accepted(app):
     app.write()
     app.deploy()

@@ -59,6 +59,16 @@ def test_the_loss_of_a_sign_is_held_while_the_other_paths_follow_their_edits(gua
     assert guarded.is_settled()
 
 
+def test_the_digest_of_a_lost_sign_opens_only_the_service_that_was_shown(guarded):
+    guarded.write(ADMIN, "admin")
+    shown = guarded.job()
+    assert "would reach admin there" in " ".join(shown.out.split())
+
+    guarded.write({"/admin": "other"}, "admin")
+
+    assert (guarded.approve(shown).code, guarded.answer("/admin")) == (HELD, "")
+
+
 def test_a_closed_root_stays_closed_without_its_sign(app):
     app.write(bare=AUTH_URL)
     app.write({"/api": "other"}, "api")

@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from tests.histories import objects
+from tests.histories import dashboard, objects
 from tests.histories.pangolin import OPS
 from tests.support.visits import AUTH_URL, FAILED, HELD, HOST, OK, visited_host
 
@@ -121,6 +121,15 @@ def test_a_repair_or_a_hold_names_the_dashboard_only_for_an_edit_there(app, part
 
     run = app.job()
     assert (run.code, "dashboard" in read_text(run)) == (code, True)
+
+
+def test_the_repair_of_a_renamed_domain_names_the_dashboard(app):
+    app.write()
+    app.deploy()
+
+    dashboard.rename(app.server, "a")
+
+    assert ("changed the domain" in read_text(app.job()), app.answer()) == (True, "web.red")
 
 
 @pytest.mark.parametrize(

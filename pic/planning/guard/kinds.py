@@ -279,13 +279,14 @@ class VisibilityChange(_AccessChange):
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class LostSign(_Change):
-    """Strangers would reach `paths`, which were closed for a sure sign and never public."""
+    """Strangers would first reach `backends` at `paths`, which were closed for a sure sign."""
 
     verdict = Verdict.WEAKENED
     has_limit = False
     subject: HostSubject
     planned: Resource
     paths: tuple[GuardedPath, ...]
+    backends: tuple[str, ...]
 
     @property
     def shown_paths(self) -> list[str]:

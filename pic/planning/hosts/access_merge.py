@@ -315,7 +315,9 @@ def _describe_shared_login(claims: Sequence[Claim]) -> str:
     if not patterns:
         return outcome
     rules = ", ".join(f"{actions[pattern]} path {pattern}" for pattern in patterns)
-    return f'{outcome}. To keep it to its own paths, give each of them {PREFIX}rules: "{rules}"'
+    advice = f'{outcome}. To keep it to its own paths, give each of them {PREFIX}rules: "{rules}"'
+    is_rest_public = actions.get("/*") == ALLOW
+    return advice + ". A later path then needs its own pass to get the login" * is_rest_public
 
 
 def _list_option_values(claims: Sequence[Claim], option: Option) -> list[Value]:

@@ -140,7 +140,8 @@ def _report_harmless_differences(
         names = format_first_names(sorted({line.partition(": ")[0] for _, line in differing}))
         message = (
             f"the rules of {claims[0].host} differ in {names}, but Pangolin sets headers for a"
-            " whole host. All paths serve, and the host gains only headers that all rules share"
+            " whole host. All paths serve. The host keeps such a header if it has it already, and"
+            " otherwise gains only those that all rules share"
         )
         for claim in claims:
             notices.add(

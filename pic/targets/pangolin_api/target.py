@@ -247,7 +247,9 @@ class PangolinApi(Target):
         """Report take-overs, losses and leftovers, and note the last deep read in the register."""
         notices.put(*take_over.list_notices(request, plan, desired.conflicts))
         notices.put(*take_over.list_left_behind_notices(request, plan, desired.conflicts))
-        notices.put(*dashboard_edits.list_repair_notices(request, plan))
+        lives = request.snapshot.live
+        renamed = {live.host for live in lives if isinstance(live, PangolinHost) and live.renamed}
+        notices.put(*dashboard_edits.list_repair_notices(request, plan, renamed))
         # The guard may have held a change for approval, which changes what the host loses.
         resources = forwarding.with_losses(plan.resources, request.snapshot)
         plan = replace(plan, resources=tuple(resources))

@@ -69,7 +69,7 @@ def format_values(  # noqa: C901, PLR0911, PLR0912 - one flat case for each kind
                 is_private=change.access.wanted.private,
             )
         case kinds.LostSign():
-            return formats.format_opened_paths(change.shown_paths)
+            return formats.format_opened_paths(change.shown_paths, change.backends)
         case kinds.LostOptOut():
             access = format_access(change.planned.spec.policy)
             return formats.format_lost_opt_out(change.routes, access)

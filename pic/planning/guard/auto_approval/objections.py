@@ -180,7 +180,7 @@ def describe_objection(objection: Objection) -> str:  # noqa: C901, PLR0911, PLR
         case PlainObjection.BLOCK_NOT_OFF:
             return f'the owner has not changed {BLOCK} from "true" to "false"'
         case PlainObjection.SIGN_NOT_WAIVED:
-            return f'the source that had the protection does not set {SSO} to "false"'
+            return f'the source that had the protection is gone, or does not set {SSO} to "false"'
         case PlainObjection.NOT_OPTED_IN:
             return f'neither the Gateway nor the route sets {PREFIX}enabled to "true"'
         case PlainObjection.NOT_EDITED:

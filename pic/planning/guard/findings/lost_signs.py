@@ -34,15 +34,17 @@ def find_lost_signs(
         policy = effective_access.compute_policy_after(planned, host.current)
         signed = set(map(_make_key, desired.guarded_paths.get(name, ())))
         waived = _find_waiving_sources(request, desired, name)
-        opening = tuple(
-            path
+        opening = {
+            path: gained
             for path in host.entry.guarded_paths
-            if _make_key(path) not in signed
-            and path.source not in waived
-            and not _find_reached(path, policy, planned.spec.targets).issubset(path.public)
-        )
+            if _make_key(path) not in signed and path.source not in waived
+            if (gained := _find_reached(path, policy, planned.spec.targets) - set(path.public))
+        }
         if opening:
-            yield kinds.LostSign(subject=host, planned=planned, paths=opening)
+            backends = tuple(sorted(set().union(*opening.values())))
+            yield kinds.LostSign(
+                subject=host, planned=planned, paths=tuple(opening), backends=backends
+            )
 
 
 def _find_waiving_sources(request: PlanRequest, desired: Desired, host: str) -> set[str]:

@@ -21,6 +21,7 @@ from pic.model.register import Barrier
 from pic.planning.guard import kinds
 from pic.planning.guard.hold_texts.common import HoldText, describe_earlier_hold, join_reasons
 from pic.planning.guard.hold_texts.compared_cells import format_old_and_new
+from pic.planning.hosts.backends.cluster_addresses import shorten_address
 from pic.planning.ownership import change_reasons
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN, SECRET_REFS
 
@@ -120,9 +121,11 @@ def _describe_kept_credentials(change: kinds.LostLoginOrBlock) -> str | None:
 def describe_lost_sign(change: kinds.LostSign) -> HoldText:
     """Word the first opening of paths that were closed for another controller's protection."""
     shown = format_first_names(change.shown_paths)
+    backends = format_first_names(list(map(shorten_address, change.backends)))
     reason = (
         f"another controller's protection no longer keeps {shown} closed, so strangers would"
-        " reach a backend there that was never public"
+        f" reach {backends} there, which was never public. If that is not intended, restore the"
+        " protection, or add a deny rule"
     )
     return HoldText(reason=reason, meanwhile=f"keeps {shown} closed")
 
@@ -134,7 +137,7 @@ def describe_lost_opt_out(change: kinds.LostOptOut) -> HoldText:
         f" {format_first_names(change.routes)}, and each further route of that Gateway. If that is"
         " not intended, restore the annotation"
     )
-    meanwhile = "keeps its backends" if change.subject.live else "is not published"
+    meanwhile = "gains no backend" if change.subject.live else "is not published"
     return HoldText(reason=reason, meanwhile=meanwhile)
 
 

@@ -23,7 +23,7 @@ from pic.planning.guard.hold_texts.circumstances import HoldCircumstances
 from pic.planning.guard.hold_texts.common import BLOCKED, HoldText
 from pic.planning.guard.hold_texts.compared_cells import format_member_lists, format_old_and_new
 from pic.planning.guard.kinds import ExposedBy, GuardedChange
-from pic.planning.guard.subjects import RecordSubject
+from pic.planning.guard.subjects import HostSubject, RecordSubject
 from pic.planning.hosts.protections import is_public
 
 # `pic:autoApprove` looks only at edited annotations that let more visitors in, and gives a specific
@@ -107,7 +107,7 @@ def _ends_as_public(change: GuardedChange) -> bool:
             return is_public(change.new_access) and not is_public(change.old_access)
         case (
             kinds.ServerNameUse(planned=Resource(spec=spec))
-            | kinds.LostOptOut(planned=Resource(spec=spec))
+            | kinds.LostOptOut(planned=Resource(spec=spec), subject=HostSubject(live=None))
         ):
             return not (spec.policy.has_login or spec.policy.blocked)
         case _:

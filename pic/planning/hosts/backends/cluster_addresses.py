@@ -59,6 +59,12 @@ def parse_service_address(address: str) -> Key | None:
     return None
 
 
+def shorten_address(address: str) -> str:
+    """Return the name of the Service at an address, or else the address."""
+    service = parse_service_address(address)
+    return service[1] if service else address
+
+
 def find_backend_service(
     backend: Backend, services: Iterable[Service], public_port: Port | None
 ) -> ServiceAndPort | None:

@@ -7,6 +7,7 @@ path, or the old Service may go, so no run is green meanwhile.
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
 
+from pic.core import wording
 from pic.model.access_control import stranger_paths
 from pic.model.access_control.access import DENY
 from pic.model.access_control.policy import AccessPolicy
@@ -16,7 +17,7 @@ from pic.model.notices import Reason
 from pic.model.spec import Spec
 from pic.model.troubles import Cause
 from pic.planning.desired import StalePath
-from pic.planning.hosts.backends.cluster_addresses import parse_service_address
+from pic.planning.hosts.backends.cluster_addresses import parse_service_address, shorten_address
 from pic.planning.hosts.backends.routes import Routes, WrittenPath
 from pic.planning.sources import paths
 lazy from pic.planning.sources import path_patterns
@@ -33,10 +34,9 @@ def find_stale_paths(routing: Routes, planned: Sequence[Backend]) -> Iterator[St
         named = list(_list_named_services(written))
         if kept and named and not any(_is_named(backend, written, services) for backend in kept):
             wanted = ", ".join(f"{name}:{port}" for (_, name), port in named)
-            old = parse_service_address(kept[0].ip)
-            actual = f"{old[1] if old else kept[0].ip}:{kept[0].port}"
+            actual = f"{shorten_address(kept[0].ip)}:{kept[0].port}"
             text = f"names {wanted}, but still leads to {actual}"
-            fix = f"Correct what the host's warning names. {_HIDE}"
+            fix = f"Correct the mistake that {wording.format_command('diff')} warns of. {_HIDE}"
             yield _make_stale_path(written, text, fix, f"{wanted} {actual}")
     for written in routing.unserved:
         if written.path.is_conditional and written.path.backend is None:

@@ -32,7 +32,7 @@ DIGESTS = {
     "unread rules end": "639ddb3ed64b59d9",
     "take-over with other paths": "48e56f21a726f930",
     "second name": "79650046ea950b69",
-    "sign of a closed path ends": "e2f0b03bcbafee32",
+    "sign of a closed path ends": "4ff10ce56b666a74",
     "opt-out of a Gateway ends": "232d057d5ad952d4",
     "removal": "95f59c4afbd2aa6c",
     "removal of a record": "4c2d57fa706765e8",
