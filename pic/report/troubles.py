@@ -58,8 +58,8 @@ _WORDS = {
     ),
     Effect.STALE: _Words(
         "not routed as asked",
-        "sends requests where its source does not",
-        "send requests where their sources do not",
+        "has a path that does not lead where its source says",
+        "have paths that do not lead where their sources say",
         "with the backends that it has",
     ),
     Effect.BLOCKED: _Words(

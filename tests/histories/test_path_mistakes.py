@@ -304,8 +304,9 @@ def test_a_rule_that_pangolin_cannot_express_waits_alone(app, waiting, is_live):
 
     app.route(rule("/", "other"), waiting)
 
-    assert (app.job().code, answers(app, "/", "/admin")) == (OK, ["other", "admin" * is_live])
-    assert app.is_settled()
+    expected = (FAILED, ["other", "admin"]) if is_live else (OK, ["other", ""])
+    for _ in range(2):
+        assert (app.job().code, answers(app, "/", "/admin")) == expected
 
 
 @pytest.mark.parametrize(

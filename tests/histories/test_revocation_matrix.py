@@ -12,6 +12,7 @@ from typing import NamedTuple
 import pytest
 
 from tests.histories import dashboard, objects
+from tests.histories.exit_codes import STALE
 from tests.histories.intruders import has_alarm
 from tests.histories.site import LOST
 from tests.support.controllers import MIDDLEWARES, NGINX
@@ -70,7 +71,8 @@ OTHER_METHOD = Edit(PASSWORD, {"password_secret_ref": None, "sso_roles": "Ops"},
 class State:
     """What is wrong with the host or held. `fits` selects the edits that lock nobody else out.
 
-    With `may_fail`, the host lacks a protection that it asks for, which fails the run.
+    With `may_fail`, the host lacks a protection that it asks for, which fails the run. A slip
+    fails it with `slip_finding`, or for the loss.
     """
 
     way: str = "own"
@@ -81,6 +83,7 @@ class State:
     fits: Callable = lambda _edit: True
     code: int = 0
     may_fail: bool = False
+    slip_finding: str = LOST
 
 
 def has_login(edit):
@@ -124,7 +127,9 @@ STATES = {
     ),
     "held method": State(extra=BASIC_AUTH, fits=has_login, code=8),
     "held rule": State(extra={"rules": "allow ip 198.51.100.9"}, fits=leaves_rules, code=8),
-    "held backend": State(spec=make_rules(port=81), settings={"maxRetargeted": 0}, code=8),
+    "held backend": State(
+        spec=make_rules(port=81), settings={"maxRetargeted": 0}, code=8, slip_finding=STALE
+    ),
     "held sharing": State(event=share_at_traefik, code=8),
     "held move": State(
         event=move_to_gateway, settings={"hostPolicy": None, "controllers": None}, code=8
@@ -193,7 +198,10 @@ def try_edit(state, edit, *, together):
             return f"{edit.out} gets in"
         if edit.stays and state.fits(edit) and not host.admits(edit.stays):
             return f"{edit.stays} is locked out"
-        is_loss = edit.is_slip and {label for _, label in run.findings} == {LOST}
+        is_loss = edit.is_slip and {label for _, label in run.findings} in (
+            {LOST},
+            {state.slip_finding},
+        )
         if (run.deploy_code if is_loss or state.may_fail else run.code) not in (
             0,
             state.code,
