@@ -14,6 +14,7 @@ from pic.model.resources import LiveResource, Resource
 from pic.planning.ownership.edits import has_edited_backends
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources.keys import PASSING, PREFIX
+from pic.planning.sources.paths import make_path_key
 
 _REPAIRABLE = {
     Part.SSO: "SSO",
@@ -40,8 +41,11 @@ def list_repair_notices(
         if not memory.is_confirmed(live.host) or memory.is_inferred(live.host):
             continue
         about = resource.owners[0].about if resource.owners else live.about
-        domain = ["domain"] if live.host in renamed else []
-        if repaired := [*domain, *_list_repaired_parts(resource, live, entry)]:
+        repaired = ["domain"] if live.host in renamed else []
+        # The state's copy of the register may lack pic's own last writes.
+        if live.host in memory.stored.hosts:
+            repaired += _list_repaired_parts(resource, live, entry)
+        if repaired:
             message = (
                 f"someone has changed the {join_with_and(repaired)} of {resource.host} in"
                 " Pangolin's dashboard, or has restored a backup, and pic undoes that. To keep such"
@@ -70,7 +74,11 @@ def _list_repaired_parts(resource: Resource, live: LiveResource, entry: HostEntr
         is_set = part in (Part.SSO, Part.BLOCKED) or part in planned.managed
         if is_set and live.get_knowledge(part).is_read and actual != old == new:
             yield label
-    if has_edited_backends(live, entry) and not resource.kept:
+    old_routes, new_routes = (
+        {(make_path_key(backend), backend.ip, backend.port) for backend in host.spec.targets}
+        for host in (live, resource)
+    )
+    if old_routes != new_routes and has_edited_backends(live, entry):
         yield "paths or backends"
 
 

@@ -5,8 +5,9 @@ import re
 
 import pytest
 
-from tests.histories import dashboard, objects
+from tests.histories import dashboard, objects, replaying
 from tests.histories.pangolin import OPS
+from tests.histories.steps import Apply, HideRegister, Up
 from tests.support.visits import AUTH_URL, FAILED, HELD, HOST, OK, visited_host
 
 pytestmark = pytest.mark.slow
@@ -121,6 +122,31 @@ def test_a_repair_or_a_hold_names_the_dashboard_only_for_an_edit_there(app, part
 
     run = app.job()
     assert (run.code, "dashboard" in read_text(run)) == (code, True)
+
+
+def test_the_repair_of_a_backend_names_the_dashboard(app):
+    app.write()
+    app.deploy()
+    (target,) = app.server.store.targets_of(app.id)
+
+    target["port"] = 81
+
+    assert "changed the paths or backends" in read_text(app.job())
+
+
+def test_an_edit_of_the_source_is_not_blamed_on_the_dashboard_while_the_register_is_unread():
+    edits = [
+        Apply("red/a", port=81),
+        Up(),
+        Apply("red/a"),
+        Up(),
+        HideRegister(is_hidden=False),
+        Up(),
+    ]
+
+    world = replaying.replay([Apply("red/a"), Up(), HideRegister(), *edits])
+
+    assert (world.violations, "EditedByHand" in " ".join(world.trace)) == ([], False)
 
 
 def test_the_repair_of_a_renamed_domain_names_the_dashboard(app):
