@@ -7,7 +7,7 @@ read no state rely on it.
 """
 
 import contextlib
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 
@@ -237,7 +237,7 @@ def _build_record_after_run(
                 for credential, credential_id in known.items()
                 if credential in credentials
             }
-    credential_ids.update(new_ids.values())
+    credential_ids.update(_select_own_ids(dict(new_ids.values()), writes, lives.values()))
     unconfirmed = {
         host: memory.find_access_to_clear(host) for host in hosts if is_unconfirmed(host)
     }
@@ -246,6 +246,20 @@ def _build_record_after_run(
         spared={host: lists for host, lists in writes.spared.items() if host in unconfirmed},
         credential_ids={key: ids for key, ids in credential_ids.items() if ids},
     )
+
+
+def _select_own_ids(
+    read: Mapping[ResourceId, dict[str, int]], writes: Writes, lives: Iterable[LiveResource]
+) -> dict[ResourceId, dict[str, int]]:
+    """Return the ids after a run. Each write changes an id, so one that has stayed is not new."""
+    own = dict(read)
+    for live in (live for live in lives if live.pangolin_id in read):
+        ids, known = read[live.pangolin_id], writes.credential_ids.get(live.pangolin_id, {})
+        stayed = (
+            name for name in known if name in ids and ids[name] == live.credential_ids.get(name)
+        )
+        own[live.pangolin_id] = ids | {name: known[name] for name in stayed}
+    return own
 
 
 def _read_credential_ids(

@@ -1423,6 +1423,18 @@ FOUND = {
         Apply("red/a", annotations={"sso": "true"}),
         Settle(),
     ],
+    "a password from the dashboard cannot be restored while its source is awaited": [
+        Apply("red/c"),
+        Apply("red/a", annotations=PASSWORD),
+        Up(),
+        Rebuild(new_id=True, restored="register"),
+        Apply("red/c"),
+        Up(),
+        Edit("a", "password", value=True),
+        Up(),
+        Apply("red/c", annotations=PASSWORD),
+        Up(),
+    ],
     "a whitelist stays while the move to a Gateway with sso is held": [
         Apply("red/a", annotations={"whitelist-emails": "eve@example.org"}),
         Up(),

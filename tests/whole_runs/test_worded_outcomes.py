@@ -200,3 +200,23 @@ def test_a_review_doubts_a_new_role_that_resembles_a_removed_one(app, role, is_d
     said = review(app, {"sso-roles": "Family"}, {"sso-roles": role})
 
     assert ("Is it a typo?" in said) == is_doubted
+
+
+@pytest.mark.parametrize("has_secret", [True, False])
+def test_a_run_claims_the_repair_of_a_password_only_if_it_has_the_secret(app, has_secret):
+    app.settings |= {"maxRemovals": 0, "maxRemovalRatio": 0}
+    app.write(**{"password-secret-ref": "door"})
+    app.deploy()
+    app.delete("Ingress", "a")
+    if not has_secret:
+        app.delete("Secret", "door")
+    assert app.job().code == HELD
+
+    app.edit("password", value=True)
+
+    run = app.job()
+    expected = (HELD, True) if has_secret else (FAILED, False)
+    assert (run.code, "Secret red/door version" in run.out) == expected
+    assert app.job().code == run.code
+    app.site.pause(days=31)
+    assert [app.up("--full").code, app.job().code] == [run.code] * 2

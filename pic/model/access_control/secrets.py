@@ -38,6 +38,11 @@ class Secret:
         """Return why it cannot serve a credential; empty if it may."""
         return self.problem or self.flaws.get(credential, "")
 
+    def serves(self, credential: str, stamp: Stamp) -> bool:
+        """Say whether pic can write a credential from it, in the version that a stamp names."""
+        is_same = (self.uid, self.version) == (stamp.uid, stamp.version)
+        return is_same and not self.get_obstacle(credential)
+
 
 class Stamp(NamedTuple):
     """Names one version of a Secret. As text, it is the value of a credential in `Access`.

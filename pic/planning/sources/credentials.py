@@ -26,6 +26,7 @@ _CREDENTIAL_ANNOTATIONS = frozenset(f"{PREFIX}{name}" for name in SECRET_REFS.va
 def list_needed_secrets(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, str], ...]:
     """Return namespace and name of each Secret that a source names for a credential, sorted.
 
+    A credential that someone else has changed needs its Secret too, even if its source is gone.
     The run has to read these Secrets. There are none without `pic:readSecrets`, or if the target
     cannot set credentials (`schema.access`).
     """
@@ -36,7 +37,20 @@ def list_needed_secrets(snapshot: Snapshot, settings: Settings) -> tuple[tuple[s
         options = annotations.read(source.annotations, namespace=source.namespace)
         # The first two fields of a stamp are the Secret's namespace and name.
         found |= {Stamp.of(name)[:2] for name in options.access.credentials.values()}
-    return tuple(sorted(found))
+    return tuple(sorted(found.union(_list_overwritten_secrets(snapshot))))
+
+
+def _list_overwritten_secrets(snapshot: Snapshot) -> Iterator[tuple[str, str]]:
+    """Yield the Secret of each credential that no longer has the id which pic has written."""
+    for writes in snapshot.writes.values():
+        for live in snapshot.live if writes.credential_ids else ():
+            written = writes.credential_ids.get(live.pangolin_id, {})
+            for credential, stamp in live.spec.access.credentials.items():
+                if (
+                    credential in written
+                    and live.credential_ids.get(credential) != written[credential]
+                ):
+                    yield Stamp.of(stamp)[:2]
 
 
 def _select_sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:

@@ -110,9 +110,7 @@ def _lacks_secret(resource: Resource, secrets: Secrets) -> bool:
     for credential, text in resource.spec.access.credentials.items():
         stamp = Stamp.of(text)
         secret = secrets.get((stamp.namespace, stamp.name))
-        if secret is None or secret.get_obstacle(credential):
-            return True
-        if (secret.uid, secret.version) != (stamp.uid, stamp.version):
+        if secret is None or not secret.serves(credential, stamp):
             return True
     return False
 

@@ -6,7 +6,7 @@ stored last.
 
 import contextlib
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import replace
 
 from pic.core import wording
@@ -237,6 +237,8 @@ def update_resource(link: SharedClient, number: ResourceId, state: Raw, properti
     # The id that each credential to be written had before the write; None for a new one. A write
     # changes the id, so after a failure these ids show which credentials were written.
     old_credential_ids: dict[str, int | None] = {}
+    # The credentials that stay in doubt, because their Secret gives no value.
+    unwritten: set[str] = set()
 
     def send_change(live: Live) -> lag.Lag:
         """Write the change, and return for how long the proxy may still use the old settings."""
@@ -246,6 +248,8 @@ def update_resource(link: SharedClient, number: ResourceId, state: Raw, properti
             private_writing.update_resource(client.reader, live, wanted)
             return lag.NO_LAG
         to_write = _select_credentials_to_write(wanted, live, state, properties)
+        unproven = credentials.find_unproven(state, properties, live.credentials)
+        unwritten.update((unproven - to_write).intersection(credentials.parse_stamps(state)))
         old_credential_ids.update(
             {credential: live.credentials.get(credential) for credential in to_write}
         )
@@ -276,7 +280,7 @@ def update_resource(link: SharedClient, number: ResourceId, state: Raw, properti
         }
         raise _make_partial_error(error, properties, before=state, written=written) from error
     return {
-        **_fetch_outputs(client, number, properties),
+        **_fetch_outputs(client, number, properties, unwritten),
         **lag.build_outputs(proxy_lag, time.time()),
     }
 
@@ -364,7 +368,9 @@ def _read_and_send(
     return send(live)
 
 
-def _fetch_outputs(client: Client, number: ResourceId, properties: Raw) -> Raw:
+def _fetch_outputs(
+    client: Client, number: ResourceId, properties: Raw, unwritten: Collection[str] = ()
+) -> Raw:
     """Return the outputs after a successful write, with the ids that the credentials have now."""
     has_credentials = any(credentials.parse_stamps(properties).values())
     ids = (
@@ -372,9 +378,10 @@ def _fetch_outputs(client: Client, number: ResourceId, properties: Raw) -> Raw:
         if has_credentials
         else {}
     )
+    written = {name: ids[name] for name in ids if name not in unwritten}
     return {
         **resource.build_outputs(properties),
-        **credentials.build_written_outputs(properties, ids),
+        **credentials.build_written_outputs(properties, written),
     }
 
 
