@@ -34,6 +34,7 @@ from tests.histories.steps import (
     RenameRole,
     RenameSource,
     ReplaceSite,
+    Serve,
     Set,
     Settle,
     Share,
@@ -1433,6 +1434,13 @@ FOUND = {
         Edit("a", "password", value=True),
         Up(),
         Apply("red/c", annotations=PASSWORD),
+        Up(),
+    ],
+    "a path that is merged into a held one keeps its Service": [
+        Apply("blue/c"),
+        Serve("route", ("/ api external", "/app green")),
+        Up(),
+        Serve("route", ("/ green",)),
         Up(),
     ],
     "a whitelist stays while the move to a Gateway with sso is held": [

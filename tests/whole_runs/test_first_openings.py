@@ -79,6 +79,20 @@ def test_a_closed_root_stays_closed_without_its_sign(app):
     assert (app.job().code, app.answer(), app.answer("/api")) == (HELD, "", "other.red")
 
 
+@pytest.mark.parametrize(("service", "answer"), [("other", "other.red"), ("web", "")])
+def test_requests_that_reach_the_service_of_a_held_path_still_do(app, service, answer):
+    app.write(bare=AUTH_URL)
+    app.write({"/api": "other"}, "api")
+    app.deploy()
+
+    app.delete("Ingress", "api")
+    app.write({"/": service})
+
+    for _ in range(2):
+        assert ((run := app.job()).code, app.answer(), app.answer("/api")) == (HELD, "", answer)
+    assert (app.approve(run).code, app.answer(), len(app.targets)) == (OK, f"{service}.red", 1)
+
+
 def test_the_root_does_not_answer_for_a_guarded_path_whose_source_is_deleted(guarded):
     guarded.delete("Ingress", "admin")
 

@@ -4,7 +4,7 @@ Planning has found them. Only the guard knows whether strangers would get there,
 change or the dashboard may leave the host a login.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
 from pic.core.text import format_first_names
@@ -20,7 +20,7 @@ from pic.planning.guard.kinds import LostSign
 from pic.planning.guard.rules import temporary_blocks
 from pic.planning.guard.rules.cases import HostCase
 from pic.planning.guard.subjects import HostSubject
-lazy from pic.planning.sources import paths
+lazy from pic.planning.sources import path_patterns, paths
 
 
 def close_signed_paths(case: HostCase, fate: Fate) -> Fate:
@@ -56,10 +56,33 @@ def keep_held_paths_closed(case: HostCase, fate: Fate) -> Fate:
     closing = [backend for path in held for backend in path.closing]
     keys = set(map(paths.make_path_key, paths.with_servable_paths(closing)))
     # No other path could get the requests of the root, so it needs no backend to be closed.
-    closed = _close_paths(fate.resource, keys, [backend for backend in closing if backend.path])
+    closing = [backend for backend in closing if backend.path]
+    planned = fate.resource.spec
+    backends = (*planned.targets, *_list_absorbed_backends(case, planned.targets, keys))
+    closed = _close_paths(
+        replace(fate.resource, spec=replace(planned, targets=backends)), keys, closing
+    )
     if closed and case.run.request.snapshot.schema.routes_by_path:
         return Waiting(closed)
     return temporary_blocks.block_for_now(case, fate, "No other path can serve")
+
+
+def _list_absorbed_backends(
+    case: HostCase, planned: Sequence[Backend], held: Collection[str]
+) -> Iterator[Backend]:
+    """Yield the live backends that a held path would take over, as when `/app` becomes `/`."""
+    live = case.subject.current if case.subject else None
+    if live is None or live.policy.blocked or not live.routing.is_read:
+        return
+    written = set(map(paths.make_path_key, planned))
+    others = [backend for backend in planned if paths.make_path_key(backend) not in held]
+    for key, backends in paths.index_serving_backends(live.kept_spec.targets).items():
+        addresses = {f"{backend.ip}:{backend.port}" for backend in backends}
+        with_held, without = (
+            path_patterns.find_answering_addresses(it, backends[:1]) for it in (planned, others)
+        )
+        if key not in written and addresses == with_held != without:
+            yield from backends
 
 
 def _close_paths(
