@@ -119,7 +119,9 @@ def find_lasting_login(before, after, statements, *, fixed):
     methods = list_methods(before) | list_methods(after)
     speakers = [each for each in statements if (each.parts | each.doubted) & methods]
     shared = methods.intersection(*(speaker.parts | speaker.doubted for speaker in speakers))
-    door = before.but(rules=())
+    # A method that no source names may go, even if the sources share none of the others.
+    unnamed = (method for method in methods - fixed if speakers and _is_absent(method, speakers))
+    door = before.but(rules=(), **{method: getattr(OPEN, method) for method in unnamed})
     if after.sso and _sso_replaces_whitelist(speakers):
         if "whitelist" not in fixed:
             door = door.but(whitelist=NOBODY)

@@ -1443,6 +1443,13 @@ FOUND = {
         Serve("route", ("/ green",)),
         Up(),
     ],
+    "a deleted whitelist goes beside a source with a misspelt password": [
+        Apply("red/a", annotations=PASSWORD | {"sso": "true", "whitelist-emails": "*@example.org"}),
+        Up(),
+        Apply("red/a2", annotations={"password-secretref": "door"}),
+        Apply("red/a", annotations={"sso": "true"}),
+        Up(),
+    ],
     "a whitelist stays while the move to a Gateway with sso is held": [
         Apply("red/a", annotations={"whitelist-emails": "eve@example.org"}),
         Up(),
