@@ -125,8 +125,9 @@ class FalseAlarms:
         may_close = any(ask.wants_protection and case.lacks_move(ask.gateway, live) for ask in asks)
         if not asks or may_close or any(ask.is_unclear or ask.is_unmet for ask in asks):
             return True
-        # A block is still due while its end is held, also if the dashboard has lifted it.
-        if verdicts and case.record.edited.get("blocked") is False:
+        # A block or a rule is still due while its end is held, also if the dashboard has ended it.
+        edited = case.record.edited
+        if verdicts and (edited.get("blocked") is False or "rules" in edited):
             return True
         tenants = self._tenants
         # An Ingress of an unknown class may be served by the proxy too.

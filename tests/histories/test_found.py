@@ -1509,3 +1509,14 @@ def test_status_fails_for_a_host_to_take_over_whose_route_has_lost_its_gateway()
 
     assert world.violations == []
     assert world.referee.met["a status is checked while an intruder gets in"]
+
+
+def test_status_does_not_blame_the_annotations_for_rules_whose_end_is_held():
+    countries = {"rules": "- pass country NL\n- deny cidr 0.0.0.0/0\n- deny cidr ::/0"}
+    history = [Apply("red/a", annotations=countries), Up(), Apply("red/a2", annotations=SSO)]
+    history += [Apply("red/a"), Up(), Edit("a", "applyRules", value=False)]
+
+    world = replaying.replay(history, repeats=True)
+
+    assert world.violations == []
+    assert "than pic has allowed (missing rule" in "\n".join(world.trace)
