@@ -49,3 +49,13 @@ def test_without_a_stack_nothing_is_reported_as_left(
     [(level, text)] = run().log
     assert level == "INFO"
     assert says(text, "organization/pic/prod")
+
+
+def test_a_destroy_that_cannot_read_the_state_deletes_nothing(api, run, state_engine):
+    fill_cluster(api, [ingress("web", A)], live_object(A))
+    state_engine.keys = [("prod", f"pic-{A}")]
+    assert run(PIC_RELEASE="1").error is None
+
+    state_engine.error = "no answer from the backend"
+
+    assert says(run(PIC_RELEASE="1").error, "cannot read", "pic destroy")

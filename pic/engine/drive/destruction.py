@@ -65,13 +65,19 @@ def plan_full_removal(context: RunContext) -> Changes:
 
 
 def check_state_is_whole(
-    register: Register, state: StackState, read_context: Callable[[], RunContext]
+    register: Register, state: StackState | None, read_context: Callable[[], RunContext]
 ) -> None:
     """Refuse a plain `pulumi destroy` that would leave hosts, and delete their register.
 
     Raises:
-        RefusedError: The state lacks a registered host or record that still exists.
+        RefusedError: The state lacks a registered host or record that still exists, or it is
+            None because pic could not read it.
     """
+    if state is None:
+        raise RefusedError(
+            "pic cannot read Pulumi's state, so it cannot tell whether a host would stay online."
+            f" Nothing was deleted. Try again, or run {wording.format_command('destroy')}."
+        )
     lacking = {
         entry.host
         for entries, known in ((register.hosts, state.resources), (register.records, state.records))
