@@ -3,7 +3,7 @@
 A trouble of a host with a held change is no finding if the hold tells what to do.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -48,7 +48,7 @@ class Troubles:
             resource = get_declared_resource(decision.fate)
             if resource and _is_up(resource):
                 continue
-            causes = (*decision.causes, *self.desired.mistakes.get(host, ()))
+            causes = (*decision.causes, *self._list_own_mistakes(host, resource))
             if isinstance(decision.fate, Untouched) and decision.causes:
                 yield self._make_trouble(host, Effect.LOST, causes)
             elif resource and resource.spec.policy.blocked and causes:
@@ -58,6 +58,15 @@ class Troubles:
             elif not decision.causes and self._is_missed(host):
                 cause = _HELD if decision.is_held else _UNREAD
                 yield self._make_trouble(host, Effect.HELD_DOWN, [cause], is_finding=False)
+
+    def _list_own_mistakes(self, host: str, resource: Resource | None) -> Sequence[Cause]:
+        """Return the mistakes in a host's sources, unless only other namespaces ask for it."""
+        claimants = self.desired.claimants.get(host)
+        if resource and claimants and claimants.keys:
+            askers = {claimants.home, *(key[0] for key in claimants.keys)}
+            if askers.isdisjoint((resource.namespace, *resource.tenants)):
+                return ()
+        return self.desired.mistakes.get(host, ())
 
     def _find_slips(self) -> Iterator[Trouble]:
         for notice in self.plan.notices:

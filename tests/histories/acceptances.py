@@ -104,6 +104,9 @@ class Acceptances:
         new_rules = now.rules.difference(*(facts.rules for facts in known))
         has_new_rule = any(rule not in asked for rule, _ in new_rules)
         is_edited = all(facts.asks != now.asks for facts in known)
+        # An edit of the rules may have been held at the acceptance, and approved since.
+        ended = {rule for facts in known for rule, _ in facts.rules - now.rules} - asked
+        is_edited |= bool(ended) and "rules" not in self._referee.records[host].edited
         newcomers = intruders.difference(*(facts.visits for facts in known))
         if newcomers and (has_new_rule or not is_edited):
             self._report(host, "an acceptance covers a further way in", in_words(newcomers))

@@ -183,8 +183,8 @@ class Revocations:
         others = edited.union(lock for lock, _ in case.record.forgotten) & list_methods(live.door)
         # With an approval, the default login replaces that of a source which names none.
         implied = others | {"sso"} if case.settings.get("defaultLogin") else others
-        if case.own(live):
-            statements = [each._replace(doubted=each.doubted | implied) for each in statements]
+        doubted = implied if case.own(live) else implied - others
+        statements = [each._replace(doubted=each.doubted | doubted) for each in statements]
         # pic always sets the switch for SSO, so it may turn that off beside another login.
         fixed = (edited | others) - {"sso"} | self._find_orphaned(case, live)
         door = narrowing.find_lasting_login(old.door, live.door, statements, fixed=fixed)

@@ -97,6 +97,8 @@ class Routing:
         has_mistake = any(step.annotations.get("rules") == UNREADABLE for step in sources)
         # A hold of wider access lets backends change, but does not promise that.
         is_held = _NAME in result.held
+        # A path that only a login has covered closes when that ends. `first_openings` checks it.
+        is_first_opening = is_held and not self._before.is_public and now.is_public
         counting, existing = self._select_counting(written), self._tenants.workloads
         # The manual announces these, and `imposed` checks them.
         may_be_down = has_mistake or any("block-access" in step.annotations for step in sources)
@@ -111,6 +113,8 @@ class Routing:
                     least, old = self._find_bounds(path, probe, is_held=is_held)
                     most = old | most if is_held and not path.waits(existing) else old
                     self._referee.met["a path waits"] += 1
+                if is_first_opening:
+                    least = _NOBODY
             if path and (sign := self._find_sign(path, written)):
                 self._referee.met["a sign counts at a path"] += 1
                 least, most = self._bound_by_sign(path, sign, least, now)

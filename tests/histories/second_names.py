@@ -92,8 +92,7 @@ class SecondNames:
         if sight.visits & STRANGERS:
             self._shut.discard(host)
             other = self._bypassed_by_shut.get(host)
-            # Beside a login, a rule may open single paths.
-            if other and (sight.visits >= STRANGERS or not live.door.has_login):
+            if other and _is_public(live, sight):
                 found = "a second name opens without an approval", f"{sight} beside {other}"
                 self._referee.report(9, host, [found])
         elif is_settled and case.record.stack == case.stack:
@@ -150,7 +149,7 @@ class SecondNames:
             case, sight = referee.cases[host], referee.sights[host]
             other, held = self._bypassed.get(host), result.held.get(full_name(host), ())
             referee.met["a new host stands beside a protection from the dashboard"] += bool(other)
-            if other and sight.visits & STRANGERS:
+            if other and _is_public(case.live(sight), sight):
                 found = (
                     "a new host bypasses a protection from the dashboard",
                     f"{sight} beside {other}",
@@ -192,3 +191,9 @@ class SecondNames:
 
 def _keeps_strangers_out(rules):
     return not admitted(OPEN.but(rules=rules)) & STRANGERS
+
+
+def _is_public(live, sight):
+    """Say whether strangers get in, other than at single paths that a rule opens beside a login."""
+    has_login = live is not None and live.door.has_login
+    return sight.visits >= STRANGERS if has_login else bool(sight.visits & STRANGERS)
