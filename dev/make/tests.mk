@@ -55,6 +55,6 @@ test-pangolin: toolchain ## Tests against the real Pangolin of PANGOLIN_TEST_URL
 	@test -n "$$PANGOLIN_TEST_URL" || { echo "test-pangolin: set PANGOLIN_TEST_URL: see tests/README.md"; exit 1; }
 	@$(PY) -m pytest -q -n 0 -rs $(REAL) $(ARGS)
 
-record-pangolin: setup ## Records that server's answers; VERSION=1.22.0
-	@test -n "$(VERSION)" || { echo "record-pangolin: name the server's version: make record-pangolin VERSION=1.22.0"; exit 1; }
+record-pangolin: setup ## Records that server's answers; VERSION=1.29.1
+	@test -n "$(VERSION)" || { echo "record-pangolin: name the server's version: make record-pangolin VERSION=1.29.1"; exit 1; }
 	@$(PY) -m dev.pangolin_api.recording tests/dev/recordings/pangolin-$(VERSION).jsonl

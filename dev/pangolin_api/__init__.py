@@ -16,19 +16,19 @@ from dev.pangolin_api.profiles import (
     V1_22,
     V1_24,
     V1_27,
+    V1_29,
     Version,
     label,
 )
 from dev.pangolin_api.routes import Route
 from dev.pangolin_api.server import MEASURED, LogEntry, Moment, Pangolin
 from dev.pangolin_api.tampering import each_row
-from dev.pangolin_api.visitors import STATUS, Visitor
+from dev.pangolin_api.visitors import Visitor
 
 __all__ = [
     "MEASURED",
     "NEWEST",
     "PROFILES",
-    "STATUS",
     "V1_16",
     "V1_17",
     "V1_18",
@@ -36,6 +36,7 @@ __all__ = [
     "V1_22",
     "V1_24",
     "V1_27",
+    "V1_29",
     "Fault",
     "LogEntry",
     "Moment",

@@ -10,10 +10,12 @@ from dev.pangolin_api.access import Access
 from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.kinds.locks import Locks
 from dev.pangolin_api.kinds.private import Private
+from dev.pangolin_api.labels import Labels
 from dev.pangolin_api.listing import Listing
-from dev.pangolin_api.messages import Answer, Refusal, Request, no_route, success
+from dev.pangolin_api.messages import Answer, Refusal, Request, no_route, plain, success
 from dev.pangolin_api.openapi import document
-from dev.pangolin_api.profiles import V1_17, V1_19, V1_22, Version
+from dev.pangolin_api.profiles import V1_17, V1_19, V1_22, V1_27, Version
+from dev.pangolin_api.redirects import Redirects
 from dev.pangolin_api.resources import Resources
 from dev.pangolin_api.sites import Sites
 from dev.pangolin_api.store import Key
@@ -50,9 +52,10 @@ class Api:
 
     def is_public(self, request: Request) -> bool:
         """Say whether a request needs no key, and so costs no argon2."""
-        if request.path == "/v1/openapi.json":
+        path = plain(request.path)
+        if path == "/v1/openapi.json":
             return self._version >= V1_17
-        return request.path in {"/v1", "/v1/"}
+        return path in {"/v1", "/v1/"}
 
     def answer(self, request: Request) -> Answer:
         """Answer a request.
@@ -176,6 +179,15 @@ def _table(installation: Installation) -> list[tuple[str, str, str, Handler]]:
     locks, private = Locks(installation), Private(installation)
     policies = ("GET", "resource/{}/policies", "getResourcePolicy", access.policies)
     providers = ("GET", "org/{}/idp", "listIdps", listing.own_providers)
+    redirects, labels = Redirects(installation), Labels(installation)
+    redirects_and_labels: list[tuple[str, str, str, Handler]] = [
+        ("GET", "org/{}/redirects", "listRedirects", redirects.list),
+        ("PUT", "org/{}/redirect", "createRedirect", redirects.create),
+        ("DELETE", "org/{}/redirects/{}", "deleteRedirect", redirects.delete),
+        ("POST", "org/{}/labels", "createOrgLabel", labels.create),
+        ("DELETE", "org/{}/label/{}", "deleteOrgLabel", labels.delete),
+        ("PUT", "org/{}/label/{}/attach", "attachLabelToItem", labels.attach),
+    ]
     return [
         ("GET", "orgs", "listOrgs", lambda _, __: success({"orgs": sorted(store.orgs)}, "Orgs")),
         ("GET", "org/{}/domains", "listOrgDomains", listing.domains),
@@ -222,5 +234,6 @@ def _table(installation: Installation) -> list[tuple[str, str, str, Handler]]:
         ("GET", "site-resource/{}/(?:users|clients)", "listResourceUsers", private.members),
         ("POST", "site-resource/{}/(?:users|clients)", "setResourceUsers", private.set_members),
         *([policies] if installation.version >= V1_19 else []),
+        *(redirects_and_labels if installation.version >= V1_27 else []),
         *([providers] if installation.enterprise else []),
     ]

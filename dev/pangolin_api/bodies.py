@@ -3,7 +3,7 @@
 import re
 from dataclasses import replace
 
-from dev.pangolin_api.profiles import V1_16, V1_18, V1_19, V1_22, V1_24, V1_27, Version
+from dev.pangolin_api.profiles import V1_16, V1_18, V1_19, V1_22, V1_24, V1_27, V1_29, Version
 from dev.pangolin_api.schema import Field, Fields
 
 _LABEL = "[a-zA-Z0-9]([a-zA-Z0-9-]*[a-zA-Z0-9])?"
@@ -25,6 +25,7 @@ _SSH: Fields = {
     "authDaemonMode": Field("string", choices=("site", "remote", "native")),
     "authDaemonPort": _NUMBER,
 }
+_OF_1_29: Fields = dict.fromkeys(("requestLogging", "allowAiTranslation"), _FLAG)
 _THRESHOLDS = ("hcHealthyThreshold", "hcUnhealthyThreshold")
 HEALTH: Fields = {
     "hcEnabled": _FLAG,
@@ -59,6 +60,7 @@ def create(version: Version) -> Fields:
         **_since(V1_19, version, {"mode": Field("string", choices=modes), **_SSH}),
         **_since(V1_22, version, {"aiProviders": _LIST}),
         **_since(V1_27, version, {"matchBaseDomain": _FLAG}),
+        **_since(V1_29, version, _OF_1_29),
     }
 
 
@@ -93,6 +95,7 @@ def update(version: Version) -> Fields:
         **_since(V1_19, version, {"resourcePolicyId": _NUMBER, **_SSH}),
         **_since(V1_24, version, {"requestHeaders": _LIST, "responseHeaders": _LIST}),
         **_since(V1_27, version, latest),
+        **_since(V1_29, version, _OF_1_29),
     }
 
 
@@ -160,7 +163,8 @@ def query(kind: str, version: Version) -> tuple[str, ...]:
         return OFFSETS
     filters = {
         "sites": {"online": V1_16, "status": V1_18, "labels": V1_19},
-        "users": {"idp_id": V1_18, "role_id": V1_18},
+        "users": {"idp_id": V1_18, "role_id": V1_18}
+        | dict.fromkeys(("auto_managed", "role_management"), V1_29),
         "resources": dict.fromkeys(("enabled", "authState", "healthStatus", "siteId"), V1_16)
         | {"protocol": V1_19, "labels": V1_19, "status": V1_22},
     }.get(kind, {})

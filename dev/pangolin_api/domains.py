@@ -3,12 +3,22 @@
 from dev.pangolin_api import bodies, schema
 from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.messages import Refusal, Row
-from dev.pangolin_api.profiles import V1_22, V1_27
+from dev.pangolin_api.profiles import V1_22, V1_27, V1_29, Version
 from dev.pangolin_api.store import Store
 
+_PAID = (
+    "It's available in Pangolin Enterprise Edition and paid Pangolin Cloud plans, not in the"
+    " Community Edition."
+)
 
-def unlicensed(what: str) -> Refusal:
-    """Return the refusal of a feature that needs a licence."""
+
+def unlicensed(what: str, version: Version, field: str = "") -> Refusal:
+    """Return the refusal of a feature that needs a licence, and that `field` may stand for."""
+    if version >= V1_29 and field:
+        used = f"This request uses a paid feature: {field} ({what})."
+        return Refusal(403, f"{used} {_PAID} Nothing was changed.")
+    if version >= V1_29:
+        return Refusal(403, f"{what} is a paid feature. {_PAID}")
     plan = f"{what} are not supported on your current plan."
     return Refusal(403, f"{plan} Please upgrade to access this feature.")
 
@@ -22,7 +32,7 @@ def check_subdomain(installation: Installation, subdomain: str | None) -> None:
     if subdomain and subdomain != "*" and not bodies.NAME.fullmatch(subdomain.removeprefix("*.")):
         raise schema.invalid("Invalid subdomain")
     if subdomain and "*" in subdomain and not installation.licensed:
-        raise unlicensed("Wildcard subdomains")
+        raise unlicensed("Wildcard subdomains", installation.version)
 
 
 def full_domain(store: Store, domain_id: str, subdomain: str | None) -> str:

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable, Sequence
 from dev.pangolin_api import bodies, rows, schema
 from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.messages import Answer, Refusal, Request, Row, success
-from dev.pangolin_api.profiles import V1_22
+from dev.pangolin_api.profiles import V1_22, V1_29
 
 _SEARCHED = ("name", "niceId", "fullDomain", "email")
 
@@ -19,7 +19,9 @@ class Listing:
 
     def domains(self, org: str, request: Request) -> Answer:
         """List domains, with limit and offset."""
-        domains = [rows.without(row, "orgId") for row in _of(org, self._store.domains.values())]
+        sharing = {"orgCount": 1, "sharedWithOrgs": []} if self._version >= V1_29 else {}
+        own = _of(org, self._store.domains.values())
+        domains = [rows.without(row, "orgId") | sharing for row in own]
         schema.check_keys(request.query, bodies.OFFSETS)
         return offset_page("domains", domains, request)
 
@@ -46,7 +48,8 @@ class Listing:
 
     def users(self, org: str, request: Request) -> Answer:
         """List users."""
-        return self._page("users", _of(org, self._store.users.values()), request, rows.user)
+        users = _of(org, self._store.users.values())
+        return self._page("users", users, request, lambda row: rows.user(row, self._version))
 
     def get_role(self, number: str, _request: Request) -> Answer:
         """Show one role."""

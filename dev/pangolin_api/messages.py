@@ -7,10 +7,13 @@ from typing import Any
 from urllib.parse import parse_qs, unquote, urlsplit
 
 Row = dict[str, Any]
+# From 1.29 on, the dashboard's address serves the API below this path, in place of `/v1`.
+MOUNT = "/api/v1/integration"
 
 
 def plain(path: str) -> str:
-    """Return a path as all versions have it: with `resource` and `site-resource`."""
+    """Return a path as all versions have it: with `/v1`, `resource` and `site-resource`."""
+    path = path.replace(MOUNT, "/v1", 1)
     return path.replace("/public-resource", "/resource").replace("/private-res", "/site-res")
 
 

@@ -11,7 +11,7 @@ from typing import Any, Self
 from urllib.parse import urlsplit
 
 from dev.pangolin_api.messages import Answer, Request, Row
-from dev.pangolin_api.profiles import V1_18, V1_19, V1_22, V1_24, V1_27, Version
+from dev.pangolin_api.profiles import V1_18, V1_19, V1_22, V1_24, V1_27, V1_29, Version
 
 URL, ORG, KEY, CA = (f"PANGOLIN_TEST_{name}" for name in ("URL", "ORG", "KEY", "CA"))
 SECONDS = 30
@@ -23,6 +23,7 @@ _WORDS = {
     V1_22: "/public-resource/",
     V1_24: "requestHeaders",
     V1_27: "matchBaseDomain",
+    V1_29: "requestLogging",
 }
 
 
@@ -77,7 +78,9 @@ class Real:
             headers = {"Content-Type": "application/json"}
             if request.authorization:
                 headers["Authorization"] = request.authorization
-            connection.request(request.method, request.target, request.body or None, headers)
+            # At the dashboard's address, the path of the API stands in place of `/v1`.
+            target = (place.path or "/v1") + request.target.removeprefix("/v1")
+            connection.request(request.method, target, request.body or None, headers)
             response = connection.getresponse()
             text = response.read().decode()
             is_json = "json" in (response.getheader("Content-Type") or "")

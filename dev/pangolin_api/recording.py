@@ -1,7 +1,8 @@
 """Records what a real Pangolin answers to the script, and replays that against the simulator.
 
-python -m dev.pangolin_api.recording [--kinds] FILE
+python -m dev.pangolin_api.recording FILE
 
+The first word of the file's name chooses the script, as in `kinds-1.29.1.jsonl`.
 It asks the Pangolin of PANGOLIN_TEST_URL through the relay, so names and ids are those of the
 simulator. A recording has one exchange a line.
 """
@@ -14,15 +15,16 @@ from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from dev.pangolin_api import script
+from dev.pangolin_api import extras_script, script
 from dev.pangolin_api.kinds import script as kinds
-from dev.pangolin_api.messages import Answer, Request, Row
+from dev.pangolin_api.messages import MOUNT, Answer, Request, Row
 from dev.pangolin_api.outline import outline
-from dev.pangolin_api.profiles import Version
+from dev.pangolin_api.profiles import V1_29, Version
 from dev.pangolin_api.real import Real
 from dev.pangolin_api.relay import Relay
 from dev.pangolin_api.server import ORG, Pangolin
 
+SCRIPTS = {"pangolin": script.run, "kinds": kinds.run, "extras": extras_script.run}
 EMAIL, ROLE = "ann@example.com", "Devs"
 # Secrets, random values, and ids that the relay does not translate: only their type is kept.
 _RANDOM = re.compile(
@@ -33,15 +35,17 @@ _RANDOM = re.compile(
 _LOCAL = re.compile(
     "description|orgName|pubKey|subnet|address|megabytes.*|newt.*|(remoteE|e)xitNode.*|dateCreated"
     "|certResolver|preferWildcardCert|emailVerified|isOwner|twoFactorEnabled|ssh.*"
-    "|resourceCount|siteAddresses"
+    "|resourceCount|siteAddresses|agent|agentVersion|orgCount|sharedWithOrgs"
 )
 
 
-def exchange(answer: Callable[[Request], Answer], own_key: str, sent: Row) -> Row:
+def exchange(
+    answer: Callable[[Request], Answer], own_key: str, sent: Row, prefix: str = "/v1"
+) -> Row:
     """Send the request of an exchange, and return the exchange with its answer."""
     method, path = sent["request"].split(" ")
     key, body = sent.get("key", own_key), json.dumps(sent["body"]) if "body" in sent else ""
-    got = answer(Request(method, f"/v1{path}", f"Bearer {key}" if key else "", body.encode()))
+    got = answer(Request(method, prefix + path, f"Bearer {key}" if key else "", body.encode()))
     if isinstance(got.body, str):
         shown: object = "".join(re.findall("<pre>(.*)</pre>", got.body))
     else:
@@ -75,8 +79,10 @@ def differences(exchanges: list[Row], version: Version) -> Iterator[str]:
     server = Pangolin(version=version)
     server.store.role(ORG, ROLE)
     server.store.user(ORG, EMAIL)
+    # From 1.29 on, the recordings are of the dashboard's address.
+    prefix = MOUNT if version >= V1_29 else "/v1"
     for line, real in enumerate(exchanges, 1):
-        simulated = exchange(server.answer, server.key, real)
+        simulated = exchange(server.answer, server.key, real, prefix)
         for difference in _compared(real, simulated, ""):
             yield f"line {line}, {real['request']}: {difference}"
 
@@ -117,9 +123,10 @@ def main() -> None:
     """Write a recording."""
     parser = argparse.ArgumentParser(prog="python -m dev.pangolin_api.recording")
     parser.add_argument("file", type=Path)
-    parser.add_argument("--kinds", action="store_true", help="locks, ports and private resources")
-    arguments = parser.parse_args()
-    file, run = arguments.file, (kinds if arguments.kinds else script).run
+    file = parser.parse_args().file
+    run = SCRIPTS.get(file.stem.partition("-")[0])
+    if run is None:
+        parser.error(f"begin the file's name with one of {', '.join(SCRIPTS)}")
     real = Real.of(os.environ)
     if real is None:
         parser.error("set PANGOLIN_TEST_URL: see tests/README.md")

@@ -33,12 +33,14 @@ _KINDS = {
     "clientId": "client",
     "clientIds": "client",
     **{lock: lock for lock in LOCKS},
+    "redirectId": "redirects",
+    "labelId": "label",
     "roleId": "role",
     "roleIds": "role",
 }
-_ID = re.compile(r"/(resource|public-resource|site-resource|private-resource|target|rule)/(\d+)")
+_ID = re.compile(r"/((?:public-|site-|private-)?resource|target|rule|redirects|label)/(\d+)")
 _ALIASES = {"public-resource": "resource", "private-resource": "site-resource"}
-_WORDS = re.compile(r"(Resource|Target|Site|rule) with ID (\d+)")
+_WORDS = re.compile(r"(Resource|Target|Site|rule|Label) (with I[Dd]) (\d+)")
 
 
 @dataclass
@@ -166,7 +168,7 @@ class Relay:
         """Translate the ids in a message."""
         text = _ID.sub(lambda it: self._numbered(it, self._names.shown), text)
         return _WORDS.sub(
-            lambda it: f"{it[1]} with ID {self._names.shown(it[1].lower(), int(it[2]))}", text
+            lambda it: f"{it[1]} {it[2]} {self._names.shown(it[1].lower(), int(it[3]))}", text
         )
 
     def _numbered(self, match: re.Match[str], translate: Callable[[str, int], int]) -> str:
@@ -185,7 +187,7 @@ class Relay:
 
     def _returned(self, key: str, value: Any) -> Any:
         match key:
-            case "domainId":
+            case "domainId" | "resourceDomainId":
                 return DOMAIN if value == self._domain else value
             case "orgId":
                 return ORG if value == self._real.org else value

@@ -7,12 +7,13 @@ from dev.pangolin_api.domains import check_subdomain, full_domain, refuse_taken,
 from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.messages import Answer, Refusal, Request, Row, success
 from dev.pangolin_api.policies import FLAGS
-from dev.pangolin_api.profiles import V1_19, V1_22, V1_24, V1_27
+from dev.pangolin_api.profiles import V1_19, V1_22, V1_24, V1_27, V1_29
 from dev.pangolin_api.routes import routes_of
 from dev.pangolin_api.store import PORTS
 
 _HEADER = re.compile(r"[a-zA-Z0-9!#$%&'*+\-.^_`|~]+")
 _HEADER_VALUE = re.compile(r"(?!.*\{\{[^}]+\}\})[\t\x20-\x7E]*")
+_NO_FIELD = "At least one field must be provided for update"
 _HEADERS = ("headers", "requestHeaders", "responseHeaders")
 
 
@@ -83,9 +84,11 @@ class Resources:
         number, row = int(name), self._store.resources[int(name)]
         if row["mode"] in PORTS:
             return self._update_port(row, request)
-        body = schema.check(request.json, bodies.update(self._version))
-        _check(body)
+        body = self._check_update(request, bodies.update(self._version))
         check_subdomain(self._installation, body.get("subdomain"))
+        is_free = self._version >= V1_29 and not self._installation.licensed
+        if is_free and body.get("maintenanceModeEnabled"):
+            raise unlicensed("Maintenance page", self._version, "maintenanceModeEnabled")
         self._check_certificates(row, body)
         self._leave_policy(row, body)
         self._refuse_name(row, body.get("niceId"))
@@ -106,8 +109,7 @@ class Resources:
         return success(self._row(number, is_bare=is_bare), "HTTP resource updated successfully")
 
     def _update_port(self, row: Row, request: Request) -> Answer:
-        body = schema.check(request.json, bodies.update_raw(self._version))
-        _check(body)
+        body = self._check_update(request, bodies.update_raw(self._version))
         if "proxyPort" in body and not self._installation.raw:
             raise schema.invalid("Cannot update proxyPort")
         self._refuse_name(row, body.get("niceId"))
@@ -117,6 +119,17 @@ class Resources:
         row.update(body)
         shown = self._row(row["resourceId"], is_bare=True)
         return success(shown, "Non-http Resource updated successfully")
+
+    def _check_update(self, request: Request, fields: schema.Fields) -> Row:
+        sent = request.json
+        try:
+            body = schema.check(sent, fields)
+        except Refusal as refusal:
+            if self._version >= V1_29 and isinstance(sent, dict) and fields.keys().isdisjoint(sent):
+                raise Refusal(400, f"{refusal}; {_NO_FIELD}") from None
+            raise
+        _check(body)
+        return body
 
     def _check_certificates(self, row: Row, body: Row) -> None:
         written = self._store.written(row["resourceId"])
@@ -129,7 +142,7 @@ class Resources:
     def _leave_policy(self, row: Row, body: Row) -> None:
         wanted = body.get("resourcePolicyId")
         if wanted is not None and not self._installation.licensed:
-            raise unlicensed("Resource policies")
+            raise unlicensed("Resource policies", self._version, "resourcePolicyId")
         if wanted is not None and wanted not in self._store.shared:
             raise Refusal(404, f"Resource policy with ID {wanted} not found")
         # Before 1.25, an update that omits the id erases the rows as one that changes it.
@@ -160,7 +173,7 @@ class Resources:
 
 def _check(body: Row) -> None:
     if not body:
-        raise schema.invalid("At least one field must be provided for update")
+        raise schema.invalid(_NO_FIELD)
     for field in ("tlsServerName", "setHostHeader"):
         if body.get(field) and not bodies.NAME.fullmatch(body[field]):
             raise schema.invalid(f"Invalid {field}")

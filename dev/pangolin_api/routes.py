@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from urllib.parse import unquote
 
 from dev.pangolin_api.messages import Row
-from dev.pangolin_api.profiles import V1_22, Version
+from dev.pangolin_api.profiles import Version
 from dev.pangolin_api.store import PORTS, Store
 from dev.pangolin_api.visitors import Access, Gate, Reach, Visitor
 
@@ -131,7 +131,7 @@ def routes_of(store: Store, version: Version) -> tuple[Route, ...]:
             links = [row["accessToken"] for row in store.links_of(number)]
             policy = store.in_force(number)
             gate = Gate.of(policy, is_blocked=resource["blockAccess"], links=links)
-            gates[host] = replace(gate, decodes_rules=version > V1_22)
+            gates[host] = replace(gate, version=version)
         if resource["enabled"] and host and resource["mode"] == "http":
             routers += [
                 Route(

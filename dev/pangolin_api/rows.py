@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.messages import Row
 from dev.pangolin_api.policies import LOCKS, Policy
-from dev.pangolin_api.profiles import V1_19, V1_22, V1_24, V1_27, Version
+from dev.pangolin_api.profiles import V1_19, V1_22, V1_24, V1_27, V1_29, Version
 from dev.pangolin_api.store import PORTS
 
 # Columns that nothing in the simulator reads, with their defaults, by their first version.
@@ -16,7 +16,9 @@ _IDLE: dict[Version, Row] = {
     | dict.fromkeys(("maintenanceTitle", "maintenanceMessage", "maintenanceEstimatedTime")),
     V1_19: {"pamMode": "passthrough", "authDaemonMode": "site", "authDaemonPort": 22123},
     V1_22: {"status": "approved"},
-    V1_27: {"matchBaseDomain": False, "loadBalancingStrategy": "wrr"},
+    V1_27: {"matchBaseDomain": False, "loadBalancingStrategy": "wrr"}
+    | {"forwardIdentityHeaders": True},
+    V1_29: {"requestLogging": True, "allowAiTranslation": False},
 }
 _LISTED = ("resourceId", "niceId", "name", "fullDomain", "domainId", "ssl", "enabled")
 
@@ -63,6 +65,7 @@ def listed(installation: Installation, row: Row, targets: Sequence[Row]) -> Row:
     placed = [
         (it, _site_of(store.sites[it["siteId"]])) for it in targets if it["siteId"] in store.sites
     ]
+    labels = store.list_labels("resourceId", row["resourceId"])
     return {
         **only(row, *_LISTED, "proxyPort", "wildcard"),
         **only(flags, *LOCKS),
@@ -71,8 +74,9 @@ def listed(installation: Installation, row: Row, targets: Sequence[Row]) -> Row:
         "health": _health(targets),
         "targets": [_listed_target(target, site) for target, site in placed],
         "sites": list({site["siteId"]: _listed_site(site) for _, site in placed}.values()),
-        **({"mode": row["mode"], "labels": []} if version >= V1_19 else _old_mode(row)),
+        **({"mode": row["mode"], "labels": labels} if version >= V1_19 else _old_mode(row)),
         **({"mtls": in_force.needs_certificate} if version >= V1_27 else {}),
+        **({"allowAiTranslation": False} if version >= V1_29 else {}),
     }
 
 
@@ -128,11 +132,13 @@ def member(row: Row) -> Row:
     )
 
 
-def user(row: Row) -> Row:
+def user(row: Row, version: Version) -> Row:
     """Return a user of an organisation."""
     idle = dict.fromkeys(("idpName", "idpId", "idpType", "idpVariant", "dateCreated"))
+    managed = dict.fromkeys(("autoManaged", "allowManualRoles"), False) if version >= V1_29 else {}
     return (
         idle
+        | managed
         | row
         | {"emailVerified": True, "isOwner": False, "twoFactorEnabled": False, "roles": []}
     )
@@ -152,4 +158,5 @@ def site(row: Row, version: Version) -> Row:
     idle |= {"orgName": None, "status": "approved", "newtUpdateAvailable": False}
     idle |= {"resourceCount": 0, "address": row.get("address")}
     newer: Row = {"labels": []} if version >= V1_19 else {}
+    newer |= dict.fromkeys(("agent", "agentVersion")) if version >= V1_29 else {}
     return without(row, "orgId", *(["online"] if row["type"] == "local" else [])) | idle | newer

@@ -14,11 +14,11 @@ from typing import Literal, Self
 from dev.controlplane.ports import ReservedPort
 from dev.controlplane.workdir import WorkDir
 from dev.harness.faults import Fault, Faults
-from dev.pangolin_api import tls
+from dev.pangolin_api import dashboard, tls
 from dev.pangolin_api.api import Api
 from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.listener import Listener
-from dev.pangolin_api.messages import Answer, Refusal, Request, plain
+from dev.pangolin_api.messages import MOUNT, Answer, Refusal, Request, plain
 from dev.pangolin_api.profiles import NEWEST, V1_19, Version
 from dev.pangolin_api.routes import Route, reach, routes_of
 from dev.pangolin_api.store import ACTIONS, Key, Store
@@ -86,6 +86,8 @@ class Pangolin:
         watch: Called after each request, before its answer is sent; and before that for
             the moment in which a lock that is replaced is absent.
         dashboard: The host of the dashboard.
+        has_api_host: Whether `url` serves the API below `/v1`, as a host of its own does. If not,
+            it is the dashboard's address. `integration_url` works in both cases.
         key: The key of the organisation.
         busy: The seconds that it has worked so far, waiting for clients not included.
     """
@@ -100,6 +102,7 @@ class Pangolin:
     pace: float = 0.0
     watch: Callable[[Moment], None] | None = None
     dashboard: str = "pangolin.example.com"
+    has_api_host: bool = True
     key: str = field(
         default_factory=lambda: f"{secrets.token_hex(7)}.{secrets.token_urlsafe(24)}", repr=False
     )
@@ -166,6 +169,11 @@ class Pangolin:
         return f"{'https' if self.tls else 'http'}://127.0.0.1:{self._port.number}"
 
     @property
+    def integration_url(self) -> str:
+        """The URL of the API at the dashboard's address, which 1.29 has added."""
+        return self.url + MOUNT
+
+    @property
     def alive(self) -> bool:
         """Whether the server runs."""
         return self._listener is not None and not self._listener.dead.is_set()
@@ -229,13 +237,16 @@ class Pangolin:
             body: Sent as JSON.
         """
         content = b"" if body is None else json.dumps(body).encode()
-        return self.answer(Request(method, f"/v1{path}", f"Bearer {self.key}", content))
+        prefix = "/v1" if self.has_api_host else MOUNT
+        return self.answer(Request(method, prefix + path, f"Bearer {self.key}", content))
 
     def answer(self, request: Request) -> Answer:
         """Answer a request as it is, without the network, the log and the watch."""
         try:
             with self._change:
-                return self._api.answer(request)
+                if self.has_api_host and not request.path.startswith(MOUNT):
+                    return self._api.answer(request)
+                return dashboard.answer_dashboard(request, self.version, self._api.answer)
         except Refusal as refusal:
             return refusal.answer
 

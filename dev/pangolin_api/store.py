@@ -51,6 +51,12 @@ ACTIONS = (
     "createSiteResource",
     "updateSiteResource",
     "deleteSiteResource",
+    "listRedirects",
+    "createRedirect",
+    "deleteRedirect",
+    "createOrgLabel",
+    "deleteOrgLabel",
+    "attachLabelToItem",
 )
 
 
@@ -80,6 +86,7 @@ class Store:
         shared: The shared policies, by their id.
         private: The private resources, each with `siteIds`, `roleIds`, `userIds` and `clientIds`.
         links: The share links.
+        attached_labels: The name of a resource's id, such as `resourceId`, that id, and a label.
         served: What Traefik served before a sticky TCP port made its configuration unreadable.
         random: Picks what a real Pangolin picks at random.
         nice_ids: The niceId that each resource got at its creation, with the resource's id.
@@ -103,6 +110,9 @@ class Store:
         self.private: dict[int, Row] = {}
         self.clients: dict[int, Row] = {}
         self.links: dict[int, Row] = {}
+        self.redirects: dict[int, Row] = {}
+        self.labels: dict[int, Row] = {}
+        self.attached_labels: set[tuple[str, int, int]] = set()
         self.served: tuple[Route, ...] = ()
         self.nice_ids: dict[str, int] = {}
         self._last: dict[str, int] = {}
@@ -332,6 +342,17 @@ class Store:
         del self.resources[resource], self.inline[resource], self.own[resource]
         self.targets = {k: row for k, row in self.targets.items() if row["resourceId"] != resource}
         self.links = {k: row for k, row in self.links.items() if row["resourceId"] != resource}
+        self.redirects = {
+            number: row for number, row in self.redirects.items() if row["resourceId"] != resource
+        }
+
+    def list_labels(self, id_name: str, resource: int) -> list[Row]:
+        """Return the labels of a resource, whose kind `id_name` says, such as `resourceId`."""
+        return [
+            {"labelId": number, "name": row["name"], "color": row["color"], id_name: resource}
+            for number, row in self.labels.items()
+            if (id_name, resource, number) in self.attached_labels
+        ]
 
     def links_of(self, resource: int | None) -> list[Row]:
         """Return the share links that have not expired, of a resource or of all."""

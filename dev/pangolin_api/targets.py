@@ -6,7 +6,7 @@ from dev.pangolin_api import bodies, rows, schema
 from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.listing import offset_page
 from dev.pangolin_api.messages import Answer, Refusal, Request, Row, success
-from dev.pangolin_api.profiles import V1_19, V1_22, V1_27
+from dev.pangolin_api.profiles import V1_19, V1_22, V1_27, V1_29
 
 _NO_HOSTNAME = "hcHostname is required when hcEnabled is true"
 
@@ -64,7 +64,9 @@ class Targets:
             "internalPort": self._store.port(),
         }
         self._store.targets[number] = row
-        return success(self._written(row), "Target created successfully", 201)
+        # From 1.29 on, a target has a name of its own, which hides that of its health check here.
+        own_name = {"name": None} if self._version >= V1_29 else {}
+        return success(self._written(row) | own_name, "Target created successfully", 201)
 
     def update(self, name: str, request: Request) -> Answer:
         """Update a target; a health check that is not sent is off, but its last verdict stays."""

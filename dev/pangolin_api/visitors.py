@@ -1,8 +1,7 @@
 """Decides how far a visitor gets at a host: first the block, then the rules, then the login.
 
-`tests/dev/recordings/visitors-1.22.0.jsonl` has a real Pangolin's decisions. Client certificates,
-which are checked before all else, a visitor's origin and the rule METHOD follow its source alone.
-So does the decoding of a rule's path, which came after 1.22 (`server/lib/pathMatch.ts`, 0a1798b6).
+`tests/dev/recordings/visitors-*.jsonl` have a real Pangolin's decisions. Client certificates, which
+are checked before all else, a visitor's origin and the rule METHOD follow its source alone.
 """
 
 import re
@@ -14,14 +13,12 @@ from typing import Literal, Self
 from urllib.parse import unquote, unquote_to_bytes
 
 from dev.pangolin_api.policies import LOCKS, Policy
+from dev.pangolin_api.profiles import NEWEST, V1_22, V1_29, Version
 
 type Access = Literal["open", "login", "blocked"]
 type Reach = Literal["open", "login", "denied", "blocked", "nothing"]
 # How a visitor is asked to log in: by the login page, by the browser's own dialogue, or not at all.
 type Prompt = Literal["page", "basic", "none"]
-# What a browser gets. A block and a rule that drops look alike, and neither is a 403.
-# A login is a 401 too, unless its `Prompt` is the page.
-STATUS: dict[Reach, int] = {"open": 200, "login": 302, "denied": 401, "blocked": 401}
 _PRIVATE = [
     *map(ip_network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10")),
     *map(ip_network, ("127.0.0.0/8", "169.254.0.0/16", "::1/128", "fc00::/7", "fe80::/10")),
@@ -73,7 +70,7 @@ class Gate:
         secrets: The kind and the value of each lock and share link.
         asks: How it asks for the login of a visitor who has tried no basic login.
         needs_certificate: Whether it denies every visitor without a client certificate.
-        decodes_rules: Whether it decodes the path of a rule, and resolves its dots.
+        version: The version of Pangolin, which decides how a rule matches a path.
     """
 
     access: Access
@@ -83,7 +80,7 @@ class Gate:
     secrets: frozenset[tuple[str, str]] = field(default=frozenset(), repr=False)
     asks: Prompt = "page"
     needs_certificate: bool = False
-    decodes_rules: bool = True
+    version: Version = NEWEST
 
     @classmethod
     def of(cls, policy: Policy, *, is_blocked: bool, links: Iterable[str] = ()) -> Self:
@@ -109,7 +106,11 @@ class Gate:
         if self.needs_certificate and not visitor.certificate:
             return "denied"
         for action, match, value in self.rules:
-            if _concerns(match, value, path, visitor, decodes_rules=self.decodes_rules):
+            if (
+                _matches_path(action, value, path, self.version)
+                if match == "PATH"
+                else _concerns(match, value, visitor)
+            ):
                 if action == "PASS":
                     break
                 return "open" if action == "ACCEPT" else "denied"
@@ -134,16 +135,23 @@ def _asks(policy: Policy) -> Prompt:
     return "page" if has_page else "none"
 
 
-def _concerns(match: str, value: str, path: str, visitor: Visitor, *, decodes_rules: bool) -> bool:
+def _matches_path(action: str, pattern: str, path: str, version: Version) -> bool:
+    # The proxy decodes a request's path, and Pangolin does so again.
+    path = unquote(path.partition("?")[0])
+    as_sent = _glob(_resolved(path), _resolved(pattern) if version > V1_22 else _segments(pattern))
+    if version < V1_29:
+        return as_sent
+    # A rule that lets visitors in has to match both forms, and any other rule one of them.
+    folded = _glob(_resolved(path, folds=True), _resolved(pattern, folds=True))
+    return as_sent and folded if action == "ACCEPT" else as_sent or folded
+
+
+def _concerns(match: str, value: str, visitor: Visitor) -> bool:
     match match:
         case "CIDR":
             return ip_address(visitor.ip) in ip_network(value, strict=False)
         case "IP":
             return visitor.ip == value
-        case "PATH":
-            # The proxy decodes a request's path, and Pangolin does so again.
-            parts = _resolved(unquote(path.partition("?")[0]))
-            return _glob(parts, _resolved(value) if decodes_rules else _segments(value))
         case "METHOD":
             return visitor.method in (it.strip().upper() for it in value.split(","))
         case _:
@@ -175,13 +183,17 @@ def _decode(segment: str) -> str:
     return segment
 
 
-def _resolved(path: str) -> list[str]:
-    """Return the segments of a path after Pangolin has decoded it, and resolved its dots."""
+def _resolved(path: str, *, folds: bool = False) -> list[str]:
+    """Return the segments of a path after Pangolin has decoded it, and resolved its dots.
+
+    If it `folds`, each segment is in small letters, and ends before its first `;`.
+    """
     parts: list[str] = []
-    for segment in (part for raw in _segments(path) for part in _segments(_decode(raw))):
+    for decoded in (part for raw in _segments(path) for part in _segments(_decode(raw))):
+        segment = decoded.partition(";")[0].lower() if folds else decoded
         if segment == "..":
             del parts[-1:]
-        elif segment != ".":
+        elif segment not in ("", "."):
             parts.append(segment)
     return parts
 

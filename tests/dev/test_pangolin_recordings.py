@@ -5,14 +5,12 @@ from pathlib import Path
 
 import pytest
 
-from dev.pangolin_api import PROFILES, V1_18, Pangolin, Version, label, script
-from dev.pangolin_api.kinds import script as kinds
+from dev.pangolin_api import PROFILES, V1_18, V1_29, Pangolin, Version, label
 from dev.pangolin_api.messages import Row
 from dev.pangolin_api.real import Real
-from dev.pangolin_api.recording import EMAIL, ROLE, differences, record
+from dev.pangolin_api.recording import EMAIL, ROLE, SCRIPTS, differences, record
 
 FOLDER = Path(__file__).parent / "recordings"
-SCRIPTS = {"pangolin": script.run, "kinds": kinds.run}
 RECORDINGS = sorted(file for name in SCRIPTS for file in FOLDER.glob(f"{name}-*.jsonl"))
 
 
@@ -48,9 +46,8 @@ def test_a_recording_is_of_the_present_script_and_keeps_no_secret(file: Path) ->
     with Pangolin(version=profile_of(file)) as server:
         server.store.role("home", ROLE)
         server.store.user("home", EMAIL)
-        recorded = record(
-            Real(server.url, "home", server.key), SCRIPTS[file.stem.partition("-")[0]]
-        )
+        url = server.integration_url if server.version >= V1_29 else server.url
+        recorded = record(Real(url, "home", server.key), SCRIPTS[file.stem.partition("-")[0]])
 
     assert recorded == read(file), f"record {label(profile_of(file))} again"
     assert not any(it in json.dumps(recorded) for it in (server.key, "token-of"))

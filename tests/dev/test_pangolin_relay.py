@@ -164,7 +164,7 @@ def test_health_is_what_a_test_reports(acme: Real) -> None:
 
 
 def test_what_only_a_simulated_one_can_do_is_skipped(acme: Real) -> None:
-    with pytest.raises(pytest.skip.Exception, match=r"about Pangolin 1\.18, not 1\.27"):
+    with pytest.raises(pytest.skip.Exception, match=r"about Pangolin 1\.18, not 1\.29"):
         serve(acme, version=V1_18)
     with serve(acme) as server:
         client_of(server).create_resource(wanted())

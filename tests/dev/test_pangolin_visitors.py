@@ -8,33 +8,41 @@ from pathlib import Path
 
 import pytest
 
-from dev.pangolin_api import V1_22, V1_24, V1_27, Pangolin, Visitor
+from dev.pangolin_api import V1_22, V1_24, V1_27, V1_29, Pangolin, Version, Visitor, label
 from dev.pangolin_api.decisions.recording import simulate
 from dev.pangolin_api.decisions.table import CASES
 from dev.pangolin_api.messages import Row
 from tests.support.pangolin_api import HOST, Caller
 
-RECORDING = Path(__file__).parent / "recordings" / "visitors-1.22.0.jsonl"
-LINES: list[Row] = [json.loads(line) for line in RECORDING.read_text().splitlines()]
+RECORDINGS = Path(__file__).parent / "recordings"
+LINES = {
+    version: [json.loads(line) for line in (RECORDINGS / name).read_text().splitlines()]
+    for version, name in {V1_22: "visitors-1.22.0.jsonl", V1_29: "visitors-1.29.1.jsonl"}.items()
+}
 ONE = "/resource/1"
 CERTIFIED = Visitor(certificate=True)
 
 
-@pytest.mark.parametrize("line", LINES, ids=lambda line: line["case"])
-def test_each_visitor_sees_what_the_real_pangolin_showed(line: Row) -> None:
-    assert simulate(line["case"], V1_22) == line
+@pytest.mark.parametrize(
+    ("version", "line"),
+    [
+        pytest.param(version, line, id=f"{label(version)}, {line['case']}")
+        for version, lines in LINES.items()
+        for line in lines
+    ],
+)
+def test_each_visitor_sees_what_the_real_pangolin_showed(version: Version, line: Row) -> None:
+    assert simulate(line["case"], version) == line
 
 
-@pytest.mark.slow
-def test_the_newest_profile_differs_only_by_decoding_a_rule() -> None:
-    newest = [simulate(line["case"], V1_27) for line in LINES]
+def test_other_spellings_of_a_path_get_past_a_deny_only_before_1_29() -> None:
+    before, since = (simulate("deny in other spellings", version) for version in (V1_27, V1_29))
 
-    [different] = (line for line in newest if line not in LINES)
-    assert (different["case"], different["refused"]) == ("deny path /my%20files", ["/my%20files"])
+    assert {"/Admin/x", "/admin;a/x"} <= {*before["backend"]} & {*since["refused"]}
 
 
-def test_the_recording_is_of_the_present_table() -> None:
-    assert [line["case"] for line in LINES] == [*CASES], "record the visitors again"
+def test_the_newest_recording_is_of_the_present_table() -> None:
+    assert [line["case"] for line in LINES[V1_29]] == [*CASES], "record the visitors again"
 
 
 def test_the_judge_imports_nothing_from_pic() -> None:

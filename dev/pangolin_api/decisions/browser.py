@@ -8,6 +8,7 @@ import mailbox
 import re
 import socket
 import ssl
+import time
 from collections.abc import Mapping
 from contextlib import closing
 from ipaddress import ip_address
@@ -20,8 +21,9 @@ from dev.pangolin_api.real import SECONDS, UnfitError
 from dev.pangolin_api.visitors import Visitor
 
 type Seen = Literal["backend", "login page", "basic prompt", "refused", "nothing"]
+_MAIL_SECONDS = 2
 _AGENT = {"User-Agent": "Mozilla/5.0"}
-_STATUS: dict[int, Seen] = {200: "backend", 401: "refused", 404: "nothing"}
+_STATUS: dict[int, Seen] = {200: "backend", 401: "refused", 403: "refused", 404: "nothing"}
 
 
 class Browser:
@@ -79,12 +81,22 @@ class Browser:
         earlier, body = set(self._mail.keys()), {"email": visitor.email}
         if not _post(self._dashboard, f"{page}/whitelist", body)[1]:
             return ""
-        _, data = _post(self._dashboard, f"{page}/whitelist", {**body, "otp": self._code(earlier)})
+        if not (code := self._wait_for_code(earlier)):
+            return ""
+        _, data = _post(self._dashboard, f"{page}/whitelist", {**body, "otp": code})
         return str(data["session"])
 
-    def _code(self, earlier: set[str]) -> str:
-        """Read the mailed code. Pangolin answers only after the mail server has taken the mail."""
-        [key] = set(self._mail.keys()) - earlier
+    def _wait_for_code(self, earlier: set[str]) -> str:
+        """Read the mailed code; empty if none comes.
+
+        Newer versions answer each address alike, and send the mail only after that answer.
+        """
+        deadline = time.monotonic() + _MAIL_SECONDS
+        while not (new := set(self._mail.keys()) - earlier):
+            if time.monotonic() > deadline:
+                return ""
+            time.sleep(0.05)
+        [key] = new
         mail = email.message_from_bytes(self._mail.get_bytes(key), policy=email.policy.default)
         self._mail.remove(key)
         return str(re.findall(r">\s*([0-9A-Za-z]{8})\s*</span>", mail.get_content())[0])

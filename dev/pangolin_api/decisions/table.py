@@ -86,6 +86,11 @@ PATHS: Mapping[str, Visit] = {
         *("/%2561dmin", "/x/../admin", "/admin/../x", "/x%2F..%2Fadmin", "/my%20files"),
     )
 }
+# Some backends ignore the case of letters, or what follows a semicolon.
+SPELLINGS: Mapping[str, Visit] = {
+    path: Visit(Visitor(HOME), path)
+    for path in ("/", "/admin/x", "/Admin/x", "/admin;a/x", "/x/..;/admin/x", "/admin/..;/x")
+}
 
 
 @dataclass(frozen=True)
@@ -192,4 +197,13 @@ def _ports() -> Iterator[tuple[str, Case]]:
     yield "disabled port", Case(Setup(), visits, enabled=False, is_port=True)
 
 
-CASES: Mapping[str, Case] = dict([*_methods(), *_rules(), *_shared(), *_ports()])
+def _spellings() -> Iterator[tuple[str, Case]]:
+    for name, setup in {
+        "deny": Setup(rules=("1 DROP PATH /admin/*",)),
+        "allow": Setup(sso=True, rules=("1 ACCEPT PATH /admin/*",)),
+        "pass": Setup(sso=True, rules=("1 PASS PATH /admin/*", f"2 {_ALLOW}")),
+    }.items():
+        yield f"{name} in other spellings", Case(setup, SPELLINGS)
+
+
+CASES: Mapping[str, Case] = dict([*_methods(), *_rules(), *_shared(), *_spellings(), *_ports()])

@@ -15,7 +15,7 @@ from dev.pangolin_api.domains import full_domain
 from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.listing import numbered_page
 from dev.pangolin_api.messages import Answer, Refusal, Request, Row, success
-from dev.pangolin_api.profiles import V1_18, V1_19, V1_22
+from dev.pangolin_api.profiles import V1_18, V1_19, V1_22, V1_29
 from dev.pangolin_api.schema import Field, Fields
 
 _TEXT, _FLAG, _IDS = Field("string"), Field("boolean"), Field("array")
@@ -59,6 +59,7 @@ _DEFAULTS: Row = {
     "authDaemonMode": "site",
     "pamMode": "passthrough",
 }
+_DEFAULTS_OF_1_29: Row = {"cidrAlias": None, "jit": False, "allowAiTranslation": False}
 _OF_HTTP: Row = {"tcpPortRangeString": "443,80", "udpPortRangeString": "", "disableIcmp": True}
 _UNLICENSED = "are not included in your current plan. Please upgrade."
 _SEARCHED = ("name", "niceId", "destination", "alias", "aliasAddress")  # not the host
@@ -84,6 +85,7 @@ class Private:
         roles = self._store.roles.values()
         row = self._store.private[number] = {
             **_DEFAULTS,
+            **(_DEFAULTS_OF_1_29 if self._version >= V1_29 else {}),
             "siteResourceId": number,
             "orgId": org,
             "networkId": number,
@@ -147,9 +149,12 @@ class Private:
             return self._store.users
         return self._store.roles if field == "roleIds" else self._store.clients
 
-    def get(self, _name: str, _: Request) -> Answer:
-        """Refuse: the handler wants an organisation, which its route does not have."""
-        raise schema.invalid(at="orgId")
+    def get(self, name: str, _: Request) -> Answer:
+        """Show one. Older handlers want an organisation, which their route does not have."""
+        if self._version < V1_29:
+            raise schema.invalid(at="orgId")
+        row = _shown(self._store.private[int(name)])
+        return success(row, "Site resource retrieved successfully")
 
     def delete(self, name: str, _: Request) -> Answer:
         """Delete one."""
@@ -180,7 +185,7 @@ class Private:
             **rows.without(_shown(row), "status", "requiresExitNodeConnection"),
             **{f"site{name}": [it[column] for it in sites] for name, column in names.items()},
             "siteAddresses": [None] * len(sites),
-            "labels": [],
+            "labels": self._store.list_labels("siteResourceId", row["siteResourceId"]),
         }
 
     def members(self, name: str, request: Request) -> Answer:

@@ -7,6 +7,7 @@ from random import Random
 
 import pytest
 
+from dev.pangolin_api import V1_22, V1_27
 from dev.pangolin_api.visitors import Gate, Visitor
 from pic.model.access_control.access import OPENNESS
 from pic.model.access_control.coverage import Coverage, measure_coverage
@@ -91,10 +92,10 @@ PATHS += ["/a/a/b", "/a/b/a%20b", "/b/a/b"]
 @cache
 def find_fitting(pattern):
     """Return each path that a rule fits in the simulated Pangolin, together with the reading."""
-    gates = (Gate("open", (("DROP", "PATH", pattern),), decodes_rules=new) for new in (False, True))
+    gates = (Gate("open", (("DROP", "PATH", pattern),), version=it) for it in (V1_22, V1_27))
     visitor = Visitor()
     return {
-        (gate.decodes_rules, path)
+        (gate.version > V1_22, path)
         for gate, path in product(gates, PATHS)
         if gate.reach(path, visitor) == "denied"
     }
