@@ -22,7 +22,7 @@ config:
 
   # The URL of the Integration API, and the id of your organisation.
   # The API key comes from the environment variable PANGOLIN_API_KEY.
-  pic:pangolinUrl: https://api.example.com
+  pic:pangolinUrl: https://pangolin.example.com/api/v1/integration
   pic:pangolinOrg: home
 
   # "one" if a single team has the cluster, such as in a home lab: then hosts move between namespaces

@@ -5,17 +5,18 @@
 # For `condition: pic.enabled` in a chart that depends on this one.
 enabled: true
 
-# With these three, the pod creates its own stack and site, and the chart runs newt. The API key is
+# With url and org, the pod creates its own stack and site, and the chart runs newt. The API key is
 # in the Secret pangolinApi.secret, under the entry key.
 pangolin:
   # The URL of the dashboard, such as https://pangolin.example.com. Its host name becomes the address
   # of each Ingress, except on Pangolin Cloud. settings.ingressStatus sets another address.
   url: ""
-  # The URL of the Integration API, such as https://api.example.com.
+  # The URL of the Integration API, if it has a host of its own, as before Pangolin 1.29. The default
+  # is url with /api/v1/integration at its end.
   apiUrl: ""
   # The id of the organisation.
   org: ""
-  # The certificate of a private authority that has signed both: --set-file pangolin.ca=ca.crt.
+  # The certificate of a private authority that has signed Pangolin's: --set-file pangolin.ca=ca.crt.
   ca: ""
 
 # The settings of docs/settings.md, without "pic:", such as defaultLogin: true. With pangolin.url or

@@ -24,6 +24,7 @@ from dev.controlplane.access import write_private
 from dev.controlplane.echo import echo
 from dev.harness.workspace import ROOT
 from dev.pangolin_api import Pangolin
+from dev.pangolin_api.messages import MOUNT
 from dev.pangolin_api.server import ORG
 from dev.toolchain.__main__ import exports
 
@@ -40,7 +41,7 @@ class PracticeError(Exception):
 
 def create_pangolin() -> Pangolin:
     """Return a simulated Pangolin with the users that the guides name."""
-    pangolin = Pangolin()
+    pangolin = Pangolin(has_api_host=False)
     for email in USERS:
         pangolin.store.user(ORG, email)
     return pangolin
@@ -83,7 +84,7 @@ def create_by_hand(host: str, environment: Mapping[str, str]) -> None:
         headers = {"Authorization": f"Bearer {key}", "Content-Type": "application/json"}
         address = urlsplit(environment["PANGOLIN_URL"]).netloc
         with closing(http.client.HTTPConnection(address, timeout=10)) as connection:
-            connection.request(method, f"/v1{path}", json.dumps(body) if body else None, headers)
+            connection.request(method, MOUNT + path, json.dumps(body) if body else None, headers)
             answer = json.load(connection.getresponse())
         if not answer["success"]:
             raise PracticeError(f"Pangolin refuses {host}: {answer['message']}")

@@ -26,4 +26,6 @@ def answer_dashboard(
         # A route that the API lacks falls through to the dashboard, which asks for a session.
         if not isinstance(answer.body, str):
             return answer
+    if request.method != "GET":
+        return Answer(403, {"error": "CSRF token missing or invalid"})
     raise Refusal(401, "Unauthorized")

@@ -40,7 +40,6 @@ printf %s "$PANGOLIN_API_KEY" | kubectl -n pic create secret generic pic-pangoli
 --from-file=key=/dev/stdin
 helm install pic oci://{charts}/pic --version {version} --namespace pic --wait \\
   --set pangolin.url=https://pangolin.example.com \\
-  --set pangolin.apiUrl=https://api.example.com \\
   --set pangolin.org=acme \\
   --set settings.autoApprove=explicit
 ```

@@ -25,7 +25,7 @@ exposure = pic.Exposure(
     ingresses=[shop],
     targets=["pangolin-api"],
     default_tunnel="home",
-    pangolin_url="https://api.example.com",
+    pangolin_url="https://pangolin.example.com/api/v1/integration",
     pangolin_org="acme",
 )
 pulumi.export("hosts", exposure.hosts)

@@ -19,7 +19,7 @@ const exposure = new pic.Exposure("public", {
   ingresses: [shop],
   targets: ["pangolin-api"],
   defaultTunnel: "home",
-  pangolinUrl: "https://api.example.com",
+  pangolinUrl: "https://pangolin.example.com/api/v1/integration",
   pangolinOrg: "acme",
 });
 export const hosts = exposure.hosts;

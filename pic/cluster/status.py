@@ -62,6 +62,7 @@ class StatusRow(HostOrPort):
         knowledge: How pic knows its `access` and its `paths`, each by its least certain part.
         age: The seconds since the oldest part was read; 0 for just now, or if pic cannot say.
         has_login: Whether it has a login, even if its rules make it count as public.
+        redirects_to: The origins to which Pangolin itself redirects some of its requests.
     """
 
     host: str
@@ -84,6 +85,7 @@ class StatusRow(HostOrPort):
     knowledge: Mapping[str, Knowledge] = field(default_factory=dict, compare=False)
     age: int = field(default=0, compare=False)
     has_login: bool = field(default=False, compare=False)
+    redirects_to: tuple[str, ...] = field(default=(), compare=False)
 
     def is_in_namespace(self, namespace: str) -> bool:
         """Say whether a namespace owns the host or has its object. An empty name stands for all."""

@@ -246,9 +246,9 @@ class Exposure(pulumi.ComponentResource):
                 service (namespace/name:port), and optionally tunnel, scheme (http or https) and
                 trusted (a list of middleware@provider, Kind namespace/name, annotation=value or
                 IngressClass name).
-            pangolin_url: The URL of Pangolin's Integration API, such as https://api.example.com,
-                for the target pangolin-api. Allowed: an http or https URL without user, password
-                and query.
+            pangolin_url: The URL of Pangolin's Integration API, for the target pangolin-api. From
+                Pangolin 1.29 on, that is the dashboard's URL with /api/v1/integration at its end.
+                Allowed: an http or https URL without user, password and query.
             pangolin_org: The organisation whose sites, base domains and resources pic uses, for the
                 target pangolin-api. Allowed: the id of an organisation in Pangolin.
             pangolin_ca: A PEM file with certificates that pic trusts when it connects to Pangolin's

@@ -152,6 +152,18 @@ class PangolinError(TargetError):
     """The Integration API of Pangolin cannot be reached, or refuses."""
 
 
+class DashboardError(PangolinError):
+    """The URL leads to Pangolin's dashboard, and not to its API.
+
+    Attributes:
+        api_url: Where that dashboard serves the API; empty if it does not.
+    """
+
+    def __init__(self, message: str, api_url: str = "") -> None:
+        super().__init__(message, kind=FailureClass.INVALID)
+        self.api_url = api_url
+
+
 class ForgeError(PicError):
     """GitHub or GitLab cannot be reached, or refuses."""
 

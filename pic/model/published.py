@@ -7,6 +7,7 @@ Pangolin's list of all resources leaves out paths and much of the protection. Fo
 `Question` about one resource, and gets a `HostReading`.
 """
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field
 from enum import IntEnum
@@ -19,6 +20,7 @@ from pic.model.old_members import SeenMembers
 from pic.model.ports import HostOrPort
 from pic.model.resource_id import ResourceId
 
+_LONGEST_STACK = 60  # characters of its name in a marker
 # In a reference to a site, it comes before the id.
 BY_ID = "#"
 # How the niceId of a resource begins that a stack of pic has made or taken over.
@@ -194,6 +196,48 @@ class ListedSite:
 
 
 @dataclass(frozen=True, slots=True)
+class Label:
+    """A label from the dashboard. It only sorts the lists there."""
+
+    id: int
+    name: str
+
+
+@dataclass(frozen=True, slots=True)
+class DashboardRedirect:
+    """A redirect from the dashboard. Pangolin answers it before any login, rule or block.
+
+    Attributes:
+        resource: The id of the resource with which it is deleted; 0 if it belongs to a base domain.
+        host: The host whose requests it takes. It may begin with `*.`.
+        path: The path or the pattern that it takes; empty for all.
+        destination: The scheme, the host and the port to which it sends visitors.
+    """
+
+    resource: int
+    host: str
+    path: str
+    destination: str
+    enabled: bool = True
+
+    def __str__(self) -> str:
+        """Return a phrase for reports."""
+        state = "" if self.enabled else "disabled "
+        return f"the {state}redirect of {self.path or 'all paths'} to {self.destination}"
+
+
+def format_nice_id_prefix(stack: str, stack_id: str) -> str:
+    """Return the prefix of the niceIds of a stack: `pic-<stack>-<8 of stack id>-`.
+
+    Pangolin allows letters, digits and hyphens only. The id tells stacks apart whose names become
+    equal.
+    """
+    name = re.sub(r"[^A-Za-z0-9]+", "-", stack)[:_LONGEST_STACK].strip("-") or "stack"
+    short_id = re.sub("[^A-Za-z0-9]", "", stack_id)[:8] or "x"
+    return f"{MARK}{name}-{short_id}-"
+
+
+@dataclass(frozen=True, slots=True)
 class PublicResource(HostOrPort):
     """A row in Pangolin's list of resources, which has neither the block nor the paths.
 
@@ -211,6 +255,7 @@ class PublicResource(HostOrPort):
         certificate: Whether visitors need a client certificate.
         blocked: Whether a private resource is blocked; None for a public one, or if unknown.
         scheme: How a private resource reaches its backend; no snapshot file has it.
+        labels: Its labels from the dashboard; in no file either.
     """
 
     id: ResourceId
@@ -231,6 +276,7 @@ class PublicResource(HostOrPort):
     certificate: bool = False
     blocked: bool | None = None
     scheme: str = ""
+    labels: tuple[Label, ...] = field(default=(), compare=False)
 
     @property
     def private(self) -> bool:
@@ -261,6 +307,8 @@ class Detail:
             may fail, by the address, port and path of their backend.
         members_if_old: Its members, if they are to change or others made it, and it may be older
             than Pangolin 1.19.
+        redirects: Those that belong to it or take its requests. Only the level WHOLE reads them.
+        redirects_unread: Why that level did not get them; empty if it did.
     """
 
     enabled: bool
@@ -277,6 +325,8 @@ class Detail:
     headers: HeaderNames = NO_HEADERS
     vital_checks: Mapping[tuple[str, int, str | None], Sequence[str]] = frozendict()
     members_if_old: SeenMembers | None = None
+    redirects: tuple[DashboardRedirect, ...] = ()
+    redirects_unread: str = ""
 
 
 class DetailLevel(IntEnum):
@@ -379,6 +429,7 @@ class Published:
         providers_unread: Why Pangolin did not list them; empty if it did.
         own_providers: Those of their names that are known to serve the organisation. A message may
             show no others. None if Pangolin does not tell which they are.
+        attaches_labels: Whether the key may attach labels; None if nothing made pic ask.
         absences: What pic has deployed and the lists lack, as far as it has asked for that alone.
     """
 
@@ -401,6 +452,7 @@ class Published:
     providers: Mapping[str, str] | None = None
     providers_unread: str = ""
     own_providers: tuple[str, ...] | None = None
+    attaches_labels: bool | None = None
     absences: frozenset[tuple[str, str]] = field(default=frozenset(), compare=False)
 
     def get_level(self, resource: ResourceId) -> DetailLevel:

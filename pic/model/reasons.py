@@ -408,6 +408,13 @@ class Reason(StrEnum):
         " they see cannot log in.",
         "Type the value again, for example with printf %s or --from-literal.",
     )
+    LABELS_NOT_COPIED = _declare_warning(
+        "LabelsNotCopied",
+        "pic cannot copy the labels of a host to its new resource in Pangolin. A host gets such a"
+        " resource for a new name or a new visibility.",
+        "Attach the labels in Pangolin's dashboard. For the next time, give the API key the"
+        ' permission "Attach Label".',
+    )
     LABELS_REPAIRED = _declare_normal(
         "LabelsRepaired",
         "A PangolinResource that pic created has lost its labels.",
@@ -696,6 +703,12 @@ class Reason(StrEnum):
         "Nothing, the first time. pic creates the records again. If this happens after each start"
         " of Pi-hole, mount the folder /etc/pihole instead of the file pihole.toml, because"
         " Pi-hole has to replace that file.",
+    )
+    REDIRECTS_UNREAD = _declare_warning(
+        "RedirectsUnread",
+        "pic could not check whether a host that it removes has redirects from the dashboard."
+        " Pangolin deletes them with the host. pic holds a removal for those that it sees.",
+        'Give the API key the permission "List Redirects".',
     )
     REF_NOT_PERMITTED = _declare_warning(
         "RefNotPermitted",

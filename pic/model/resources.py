@@ -120,6 +120,11 @@ class LiveResource(HostOrPort):
         """Who gets in, as far as pic knows."""
         return self.spec.policy
 
+    @property
+    def redirects_unread(self) -> str:
+        """Why pic has asked for its redirects in vain; empty if it has them, or has not asked."""
+        return ""
+
     def list_additions(self, own: Access) -> Sequence[str]:
         """Return a phrase for each setting beyond access and headers that `own` does not have."""
         del own
@@ -288,6 +293,7 @@ class Resource(HostOrPort):
         leaves: It is only imported so that the engine can delete it, and must get no other write.
         keeps_rename: If someone has given it another host in the dashboard, it keeps that one.
         losses: The dashboard's settings that its update deletes, where no field shows that.
+        inherited_labels: The ids of the dashboard's labels of the resource that it replaces.
         requires_login: Whether a source has the annotation `require-login`.
         has_default_login: Whether only `pic:defaultLogin` gives it a login.
         waiting_backends: The backends that the live host has while this change waits
@@ -315,6 +321,7 @@ class Resource(HostOrPort):
     keeps_rename: bool = False
     proxy: ProxyEntry | None = None
     losses: tuple[str, ...] = field(default=(), compare=False)
+    inherited_labels: tuple[int, ...] = field(default=(), compare=False)
     requires_login: bool = False
     has_default_login: bool = field(default=False, compare=False)
     former_names: tuple[FormerName, ...] = field(default=(), compare=False)

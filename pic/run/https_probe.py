@@ -19,6 +19,7 @@ from pic.cluster.status import StatusReport, StatusRow
 from pic.core import http
 from pic.core.pangolin_proxy import DIRECT, ProxyChoice
 from pic.model.access_control.policy import AccessLevel
+from pic.model.api_urls import parse_origin
 from pic.model.problems import HostProblem, Link, ReadyState, Risk
 
 MOST_HOSTS = 100
@@ -33,6 +34,11 @@ SENT = {"User-Agent": "pic-probe", "Accept": "*/*", "Connection": "close"}
 _LOGIN_PATH = "/auth/resource/"
 _REFUSED = b"Unauthorized"
 _NO_ROUTE = b"404 page not found"
+# From 1.29 on, Pangolin answers there itself with this sentence, in a page or in plain text. The
+# widespread backend "error-pages" has the same sentence, but marks its texts for translation.
+_NO_ROUTE_SENTENCE = b"The server can not find the requested page"
+_OF_ERROR_PAGES = b"data-l10n"
+_REDIRECTS = (307, 308)  # the only codes of Pangolin's own redirects
 _GATEWAY_ERRORS = (502, 503, 504)
 _BASIC_LOGIN_CHALLENGE = 'Basic realm="pangolin"'
 # To get a certificate for a private host, the proxy serves a page with this title there
@@ -73,12 +79,14 @@ class ProbeResult:
     Attributes:
         is_inconclusive: Whether the request has failed in a way that shows no refusal by Pangolin.
         is_unreachable: Whether the name has no address, or nothing listens there.
+        destination: The origin to which it redirects, if it does so as Pangolin would.
     """
 
     kind: ProbeOutcome
     detail: str
     is_inconclusive: bool = field(default=False, compare=False)
     is_unreachable: bool = field(default=False, compare=False)
+    destination: str = field(default="", compare=False)
 
     def __str__(self) -> str:
         """Return the outcome with its detail, as a report shows it."""
@@ -144,6 +152,8 @@ def _probe_host(pool: http.Pool, limits: http.Policy, host: str, path: str) -> P
             start = http.read_chunk(response, limits.largest)
             if response.status == 200 and _is_placeholder(response, start):
                 return ProbeResult(ProbeOutcome.NOTHING, "200, the placeholder of a private host")
+            if response.status == 404:
+                start = _read_page(response, start)
             return classify_response(response.status, response.headers.get("Location", ""), start)
     except (http.NoResponseError, ValueError) as error:
         root = error.root if isinstance(error, http.NoResponseError) else error
@@ -160,17 +170,18 @@ def _probe_host(pool: http.Pool, limits: http.Policy, host: str, path: str) -> P
 
 
 def _is_placeholder(response: http.OpenResponse, start: bytes) -> bool:
-    """Say whether a response is the page that Pangolin serves in place of a private host.
+    """Say whether a response is the page that Pangolin serves in place of a private host."""
+    is_html = response.headers.get("Content-Type", "").startswith("text/html")
+    return is_html and _PLACEHOLDER in _read_page(response, start)
 
-    `start` is the part of the body that was read already. More is read, up to a limit.
-    """
-    if not response.headers.get("Content-Type", "").startswith("text/html"):
-        return False
+
+def _read_page(response: http.OpenResponse, start: bytes) -> bytes:
+    """Return a body up to a limit. `start` is the part that was read already."""
     # A backend that is slow to finish its page has answered all the same.
     with suppress(http.NoResponseError):
         while len(start) < _MOST_PAGE_BYTES and (more := http.read_chunk(response)):
             start += more
-    return _PLACEHOLDER in start
+    return start
 
 
 def classify_response(code: int, location: str, start: bytes) -> ProbeResult:
@@ -187,13 +198,15 @@ def classify_response(code: int, location: str, start: bytes) -> ProbeResult:
     is_pangolin_refusal = code == 401 and start.strip() == _REFUSED
     if is_pangolin_refusal or code == 403:
         return ProbeResult(ProbeOutcome.REFUSED, str(code))
-    if code == 404 and start == _NO_ROUTE:
+    is_pangolins_page = _NO_ROUTE_SENTENCE in start and _OF_ERROR_PAGES not in start
+    if code == 404 and (start.startswith(_NO_ROUTE) or is_pangolins_page):
         return ProbeResult(ProbeOutcome.NOTHING, f"{code}, no route")
     if code in _GATEWAY_ERRORS:
         return ProbeResult(
             ProbeOutcome.NOTHING, f"{code}, no backend answers", is_inconclusive=True
         )
-    return ProbeResult(ProbeOutcome.BACKEND, str(code))
+    destination = parse_origin(location) if code in _REDIRECTS else ""
+    return ProbeResult(ProbeOutcome.BACKEND, str(code), destination=destination)
 
 
 def _describe_failure(failure: Exception, cause: BaseException, timeouts: http.Timeouts) -> str:
@@ -211,6 +224,9 @@ def _with_result(row: StatusRow, result: ProbeResult) -> StatusRow:
 
     An inconclusive result, such as a timeout, is an error too, because it proves no protection.
     """
+    # Pangolin answers its redirects before any login or block, and the row names them already.
+    if result.destination in row.redirects_to:
+        return replace(row, probe=f"redirect ({result.detail})")
     row = replace(row, probe=str(result))
     # A refusal is fine if the host has rules (`ruled`), which may refuse this machine, or a login
     # without a page, such as basic authentication.

@@ -10,6 +10,7 @@ from urllib.parse import urlsplit
 
 from pic.core.errors import SettingsError
 from pic.core.json_values import MalformedError, Raw, as_list, as_map, as_str
+from pic.model import api_urls
 from pic.settings.other_sources import PREFIX
 from pic.settings.stack_file import parse_stack_text
 from pic.settings.targets import TargetName
@@ -111,12 +112,13 @@ def _apply_chart_defaults(values: Raw, pangolin: Raw, release: str) -> dict[str,
     targets = ["pangolin-api"]
     if has_pihole or ("pihole" in others and not needs_address):
         targets.append("pihole")
+    dashboard = as_str(pangolin.get("url"))
     defaults = {
         "targets": targets,
-        "pangolinUrl": pangolin.get("apiUrl"),
+        "pangolinUrl": pangolin.get("apiUrl") or (dashboard and api_urls.format_api_url(dashboard)),
         "pangolinOrg": pangolin.get("org"),
         "defaultTunnel": f"{name},{name}-2" if has_two_sites else name,
-        "ingressStatus": _derive_ingress_status(as_str(pangolin.get("url"))),
+        "ingressStatus": _derive_ingress_status(dashboard),
     }
     return {**{key: value for key, value in defaults.items() if value}, **given}
 

@@ -578,8 +578,8 @@ class Settings:
     pangolin_url: str = setting(
         "",
         _URL,
-        "The URL of Pangolin's Integration API, such as https://api.example.com, for the target"
-        " pangolin-api.",
+        "The URL of Pangolin's Integration API, for the target pangolin-api. From Pangolin 1.29 on,"
+        " that is the dashboard's URL with /api/v1/integration at its end.",
         environment=("PANGOLIN_URL",),
     )
     pangolin_org: str = setting(

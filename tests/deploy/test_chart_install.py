@@ -419,7 +419,7 @@ def test_the_dashboard_of_pangolin_cloud_is_not_the_address_of_a_host():
         ({"settings": {"targets": ["pihole"]}}, "targets"),
         ({"pangolin": {**PANGOLIN, "url": "pangolin.example.com"}}, "pangolin/url"),
         ({"pangolin": {**PANGOLIN, "apiUrl": "https://me:x@api.example.com"}}, "pangolin/apiUrl"),
-        ({"pangolin": {"url": URL}}, "also needs pangolin.apiUrl"),
+        ({"pangolin": {"url": URL}}, "also needs pangolin.org"),
         ({"pangolin": {**PANGOLIN, "url": ""}}, "need pangolin.url"),
         ({"pangolin": {}, "settings": {"tenants": "one"}}, "url.*tunnelNamespace.*piholeUrl"),
         ({"pangolin": {}, "settings": {"targets": ["pangolin-api"]}}, "need pangolin.url"),
@@ -456,3 +456,12 @@ def test_the_notes_first_warn_of_an_operator_in_the_words_of_pic(values, warns):
     printed = helm("install", "pic", CHART, "--namespace=pic", "--dry-run=client", values=values)
 
     assert (FAILURE in printed.partition("NOTES:\n")[2].splitlines()[0]) == warns
+
+
+def test_the_url_of_the_dashboard_leads_to_the_api():
+    objects = install(pangolin={"url": "https://pangolin.example.com:8443/", "org": "acme"})
+
+    api_url = "https://pangolin.example.com:8443/api/v1/integration"
+    assert setup_of(objects)["settings"]["pangolinUrl"] == api_url
+    [egress] = objects["NetworkPolicy/pic/pic-pangolin-api"]["spec"]["egress"]
+    assert [port["port"] for port in egress["ports"]] == [8443]

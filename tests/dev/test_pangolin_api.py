@@ -52,9 +52,11 @@ def test_an_unknown_organisation_is_empty_for_a_root_key(server: Pangolin) -> No
 
 
 @pytest.mark.parametrize("path", ["/nothing", "/resource/nice-id-of-1/x", "/resource/1/target/2"])
-def test_an_unknown_route_is_html(call: Caller, path: str) -> None:
-    call.create()
-    status, kind, page = call.full("DELETE", path)
+def test_an_unknown_route_is_html_on_a_host_of_its_own(path: str) -> None:
+    with Pangolin() as server:
+        call = Caller(server)
+        call.create()
+        status, kind, page = call.full("DELETE", path)
     assert (status, kind) == (404, "text/html")
     assert f"Cannot DELETE /v1{path}" in page
 

@@ -273,7 +273,7 @@ def outcome(response: http.client.HTTPResponse, body: str) -> str:
     """Return the body of a backend's answer, or what stopped the visitor."""
     if "/auth/resource/" in (response.getheader("Location") or ""):
         return LOGIN
-    stopped = {401: REFUSED, 404: NO_ROUTE}
+    stopped = {401: REFUSED, 403: REFUSED, 404: NO_ROUTE}
     return body if response.status == 200 else stopped.get(response.status, f"{response.status}")
 
 

@@ -229,7 +229,10 @@ class _Builder:
         is_proxied = self._proxies and self._sometimes(0.5)
         targets = self._through_proxy(word) if is_proxied else self._direct()
         columns = {key: it for key, it in _COLUMNS.items() if self._sometimes(0.06)}
-        row = self._lab.resource(word, *self._on_sites(targets), columns=columns, **self._login())
+        targets, login = self._on_sites(targets), self._login()
+        if login.get("certificate"):
+            columns.pop("ssl", None)  # Pangolin refuses client certificates without HTTPS.
+        row = self._lab.resource(word, *targets, columns=columns, **login)
         if self._sometimes(0.4):
             self._rules(full(word), row["resourceId"])
 

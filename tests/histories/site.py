@@ -22,6 +22,8 @@ from tests.support.api import kubeconfig
 # Nothing listens there: no request leaves this process.
 CLUSTER_URL, PANGOLIN_URL = "http://127.0.0.1:1", "http://127.0.0.1:2"
 PIHOLE_URL = "https://127.0.0.1:3"
+# The same Pangolin, at the address of its dashboard.
+DASHBOARD_URL = "http://localhost:4"
 
 _CHECK_FAILED = "the check of protections has failed"
 LOST = "has lost access without its replacement"
@@ -76,6 +78,11 @@ class Result:
     def would_remove_all(self):
         """Whether it is refused for that reason."""
         return self.code == 3 and "would be removed" in self.out + self.err
+
+    @property
+    def reasons(self):
+        """The reasons of its warnings."""
+        return re.findall(r"^ *! .*? {2,}([A-Z]\w+)", self.out + self.err, re.MULTILINE)
 
     def warnings(self, host, *reasons):
         """Return the messages of the printed warnings about a host that have such a reason."""
@@ -213,7 +220,7 @@ class Site:
 
     def send(self, method, url, body, headers):
         """Return status, headers and body of the answer to a request."""
-        luck = self.server.luck
+        luck, url = self.server.luck, url.replace(DASHBOARD_URL, PANGOLIN_URL, 1)
         for target, address in (("pihole", PIHOLE_URL), ("pangolin", PANGOLIN_URL)):
             if url.startswith(address) and luck.is_down(target):
                 self.note(f"{luck.step.status} {method} {url}")

@@ -5,6 +5,7 @@ import json
 import pytest
 
 from dev.pangolin_api import V1_18, V1_22, V1_27
+from dev.pangolin_api.messages import Refusal
 from tests.histories import dashboard, objects
 from tests.histories.luck import Luck
 from tests.histories.steps import Kill
@@ -49,7 +50,16 @@ def set_field(**fields):
     return lambda lab: ask(lab, "POST", f"/resource/{lab.ids[HOST]}", fields)
 
 
+def add_redirect(lab, **fields):
+    redirect = {"name": "old", "destinationHost": "https://new.example.org", **fields}
+    ask(lab, "PUT", "/org/home/redirect", {"resourceId": lab.ids[HOST], **redirect})
+
+
 ADDITIONS = {
+    "redirect of /old": lambda lab: add_redirect(lab, matchPath="/old"),
+    "disabled redirect": lambda lab: add_redirect(lab, enabled=False),
+    "identity headers": set_field(forwardIdentityHeaders=False),
+    "log of requests": set_field(requestLogging=False),
     "health check": add_check,
     "health check of": lambda lab: add_check(lab, timing={}),
     "disabled target": add_spare,
@@ -114,6 +124,82 @@ def test_what_the_key_may_not_list_holds_a_deletion(lab):
 
     assert (set(run.held), lab.server.reach(HOST)) == ({HOST}, "blocked")
     assert (lab.up("--acknowledge", digest(run, HOST)).code, HOST in lab.ids) == (0, False)
+
+
+def test_a_further_redirect_needs_a_new_approval(lab):
+    deploy(lab)
+    add_redirect(lab)
+    lab.delete("a")
+    approval = digest(lab.up(), HOST)
+    add_redirect(lab, matchPath="/new")
+
+    run = lab.up("--acknowledge", approval)
+
+    assert (run.code, len(lab.server.store.redirects)) == (8, 2)
+    assert (lab.up("--acknowledge", digest(run, HOST)).code, HOST in lab.ids) == (0, False)
+
+
+def test_redirects_that_outlive_a_resource_do_not_hold_it(lab):
+    deploy(lab)
+    add_redirect(lab, resourceId=None, domainId=lab.server.domain_id, subdomain="a")
+    add_redirect(lab, resourceId=lab.ids[host("c")])
+    lab.delete("a")
+
+    run = lab.up()
+
+    assert (run.code, run.reasons, HOST in lab.ids) == (0, [], False)
+
+
+def test_a_key_that_may_not_list_redirects_only_makes_a_removal_say_so(lab):
+    lab.server.forbid("listRedirects")
+    deploy(lab, sso="true")
+    assert (lab.up("--full").reasons, lab.pic("status").code) == ([], 0)
+    lab.delete("a")
+
+    run = lab.up()
+
+    assert (run.code, HOST in lab.ids) == (0, False)
+    assert mentions(run.out + run.err, "could not check", HOST, "List Redirects")
+
+
+def test_a_removal_stays_held_if_the_key_loses_the_permission_to_list_redirects(lab):
+    deploy(lab)
+    add_redirect(lab)
+    lab.delete("a")
+    lab.up()
+    lab.server.forbid("listRedirects")
+
+    run = lab.up()
+
+    assert (run.code, len(lab.server.store.redirects)) == (8, 1)
+    assert (lab.up("--acknowledge", digest(run, HOST)).code, HOST in lab.ids) == (0, False)
+
+
+def test_a_failed_list_of_redirects_holds_a_removal(lab):
+    deploy(lab)
+    lab.delete("a")
+    failure = Refusal(500, "An error occurred").answer
+    lab.server.alter = lambda request, answer: failure if "redirects" in request.path else answer
+
+    assert (lab.up().code, lab.server.reach(HOST)) == (8, "blocked")
+
+    lab.server.alter = None
+    assert (lab.up().code, HOST in lab.ids) == (0, False)
+
+
+@pytest.mark.parametrize("verb", [("status",), ("explain", HOST)], ids=lambda verb: verb[0])
+def test_a_report_names_only_the_redirects_that_take_requests(lab, verb):
+    deploy(lab, sso="true")
+    add_redirect(lab, matchPath="/own")
+    add_redirect(lab, matchPath="/off", enabled=False)
+    of_domain = {"resourceId": None, "domainId": lab.server.domain_id}
+    add_redirect(lab, matchPath="/wild", subdomain="*", **of_domain)
+    add_redirect(lab, matchPath="/other", subdomain="b", **of_domain)
+
+    result = lab.pic(*verb)
+
+    paths = ("/own", "/off", "/wild", "/other")
+    assert (result.code, [path for path in paths if path in result.out]) == (0, ["/own", "/wild"])
 
 
 @slow

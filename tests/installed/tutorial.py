@@ -38,7 +38,7 @@ UNATTENDED = {
     "pulumi destroy": "pulumi destroy --yes --skip-preview",
     "--job-kubeconfig": "--yes --job-kubeconfig",
     "~/": "$TMPDIR/",
-    "PANGOLIN_URL=https://api.example.com": "PANGOLIN_URL=$PANGOLIN_URL",
+    "PANGOLIN_URL=https://pangolin.example.com": "PANGOLIN_URL=$PANGOLIN_URL",
     "read -rs PANGOLIN_API_KEY": 'read -rs PANGOLIN_API_KEY <<< "$PANGOLIN_API_KEY"',
 }
 # `pic init` asks only at a terminal, where a reader presses Enter at each question.
@@ -102,7 +102,8 @@ def _as_watcher() -> Iterator[Command]:
     yield Command('pod=$(mktemp -d) && cp -R Pulumi.yaml __main__.py plugins .venv "$pod"')
     yield Command(
         f'sed "s/1a2b3c4d5e6f7a8b/$id/" values.yaml | {render} --namespace pic --values -'
-        ' --set pangolin.url=https://pangolin.example.com --set "pangolin.apiUrl=$PANGOLIN_URL"'
+        " --set pangolin.url=https://pangolin.example.com"
+        ' --set "pangolin.apiUrl=$PANGOLIN_URL/api/v1/integration"'
         ' --set "pangolin.org=$PANGOLIN_ORG" --show-only templates/setup.yaml'
         f' | .venv/bin/python -c {shlex.quote(SETUP_FILE)} > "$pod/setup.json"'
     )

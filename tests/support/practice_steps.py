@@ -41,7 +41,7 @@ def ask_pangolin(*shown):
     """Return a command that lists the hosts without pic, and that must print these lines."""
     return Command(
         """printf 'Authorization: Bearer %s' "$PANGOLIN_API_KEY" | curl --silent --noproxy '*'"""
-        ' --header @- "$PANGOLIN_URL/v1/org/$PANGOLIN_ORG/resources"'
+        ' --header @- "$PANGOLIN_URL/api/v1/integration/org/$PANGOLIN_ORG/resources"'
         f" | python3 -c {shlex.quote(_PRINT_LOGINS)}",
         shown,
     )

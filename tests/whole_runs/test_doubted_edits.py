@@ -2,6 +2,7 @@
 
 import pytest
 
+from dev.pangolin_api import V1_27
 from tests.histories import asks
 from tests.histories.luck import Luck
 from tests.histories.steps import Kill
@@ -207,6 +208,7 @@ def test_a_removal_without_a_new_doubt_is_deployed(host, old, new):
 
 @slow
 def test_a_new_doubt_without_a_removal_is_deployed(host):
+    host.lab.server.version = V1_27  # Later ones cut the rule at its semicolon.
     new = f"{NO_ADMIN}\n- deny path /*;/*\n- allow path /hook/*"
 
     run = edit_rules(host, NO_ADMIN, new, sso_roles="Ops")

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from dev.pangolin_api import V1_27
 from tests.histories.doors import admitted
 from tests.support.narrowing import HOST, NOBODY_ELSE, OFFICE, VPN, new_host
 from tests.support.rebuilding import digest
@@ -84,6 +85,7 @@ def test_a_denial_with_a_comma_or_quotes_refuses_its_path(host, rules):
 
 
 def test_a_path_with_a_separator_is_doubted_and_gets_the_rules_that_it_means(host):
+    host.lab.server.version = V1_27  # Later ones cut the rule at its semicolon.
     run = host.deploy(rules="- deny path /admin/*,/metrics\n- deny path /*;/*\n")
 
     assert (run.code, run.err.count("RuleDoubtful")) == (0, 2)

@@ -3,6 +3,11 @@
 {{ (.Values.pangolin).url | default "" | trimSuffix "/" }}
 {{- end }}
 
+{{/* The URL of the Integration API, which Pangolin 1.29 and later serve at the dashboard's. */}}
+{{- define "pic.apiUrl" -}}
+{{ .Values.pangolin.apiUrl | default (print (include "pic.endpoint" .) "/api/v1/integration") }}
+{{- end }}
+
 {{/* Not empty for Pangolin Cloud, whose dashboard is not the address of the hosts. */}}
 {{- define "pic.isCloud" -}}
 {{ if eq (lower (urlParse (include "pic.endpoint" .)).hostname) "app.pangolin.net" }}true{{ end }}
@@ -67,7 +72,7 @@
 {{- $settings := dict "targets" (include "pic.targets" . | fromJsonArray) "registerNamespace" .Release.Namespace }}
 {{- if include "pic.endpoint" . }}
 {{- $settings = merge $settings (dict
-  "pangolinUrl" .Values.pangolin.apiUrl
+  "pangolinUrl" (include "pic.apiUrl" .)
   "pangolinOrg" .Values.pangolin.org
   "defaultTunnel" (include "pic.siteNames" .)) }}
 {{- if not (include "pic.isCloud" .) }}

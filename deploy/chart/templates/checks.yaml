@@ -24,8 +24,8 @@
 {{- end }}
 {{- end }}
 {{- if $pangolin.url }}
-{{- if not (and $pangolin.apiUrl $pangolin.org) }}
-{{- fail "pangolin.url also needs pangolin.apiUrl, the URL of the Integration API, and pangolin.org, the id of the organisation" }}
+{{- if not $pangolin.org }}
+{{- fail "pangolin.url also needs pangolin.org, the id of the organisation" }}
 {{- end }}
 {{- if not (has "pangolin-api" $targets) }}
 {{- fail "with pangolin.url, settings.targets must contain pangolin-api" }}

@@ -27,7 +27,7 @@ spec:
 {{- $postgres := or .Values.state.postgres (hasPrefix "postgres" .Values.state.url) }}
 {{- $pangolin := list 443 3003 }}
 {{- if include "pic.endpoint" . }}
-{{- $pangolin = uniq (list (include "pic.port" .Values.pangolin.url) (include "pic.port" (.Values.pangolin.apiUrl | default ""))) }}
+{{- $pangolin = uniq (list (include "pic.port" .Values.pangolin.url) (include "pic.port" (include "pic.apiUrl" .))) }}
 {{- end }}
 {{- $pihole := list 80 443 }}
 {{- with (.Values.settings).piholeUrl }}

@@ -124,9 +124,9 @@ def bind_stack(  # noqa: PLR0913 - the last six are optional
         overrides = {**overrides, **answers}
         settings, _ = parse({**stored, **overrides}, environment)
         review = examine(settings)
-    if review.site:
-        overrides = {**overrides, _SITE: review.site}
-        settings, _ = parse({**stored, **overrides}, environment)
+    found = {_SITE: review.site, "pangolinUrl": review.url}
+    overrides = {**overrides, **{key: value for key, value in found.items() if value}}
+    settings, _ = parse({**stored, **overrides}, environment)
     proxies, offered = _offer_proxies(given, transport, settings, ask)
     overrides = {**overrides, **proxies}
     settings, _ = parse({**stored, **overrides}, environment)
@@ -414,8 +414,8 @@ def _suggest_integration_api() -> Sequence[str]:
 
 def _describe_missing_target() -> Sequence[Line]:
     return (
-        "pic needs the URL of Pangolin's Integration API, or an operator in the cluster.",
-        f"To turn the API on, see {wording.format_command('help')} pangolin-api. Then run:",
+        "pic needs the URL of Pangolin's dashboard, or an operator in the cluster.",
+        f"To create an API key, see {wording.format_command('help')} pangolin-api. Then run:",
         Rerun("  ", target.FLAGS),
     )
 

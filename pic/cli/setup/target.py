@@ -16,7 +16,7 @@ The Integration API is recommended. Only it supports passwords, roles, rules and
 ports, and only it deletes a removed host from Pangolin.
 Use the Integration API? [Y/n] """
 NO_OPERATOR = "pic exposes hosts through Pangolin's Integration API.\n"
-URL_QUESTION = "URL of the Integration API, such as https://api.example.com: "
+URL_QUESTION = "URL of Pangolin's dashboard or API, such as https://pangolin.example.com: "
 OR_OPERATOR = "To use the operator after all, leave the URL empty.\n"
 ORG_QUESTION = "Id of your organisation, as in the URL of Pangolin's dashboard: "
 PIHOLE_QUESTION = """pic can keep DNS records in the Pi-hole at {}.

@@ -4,7 +4,8 @@
 
 import argparse
 import sys
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -12,7 +13,7 @@ from pic.cli import common, screen
 from pic.cli.setup import controllers
 from pic.cluster.listing import Transport
 from pic.core import named_files, wording
-from pic.core.errors import SettingsError
+from pic.core.errors import DashboardError, SettingsError
 from pic.report import import_report
 from pic.run import importing, stack_config
 from pic.run.importing import ImportRequest
@@ -24,7 +25,7 @@ from pic.settings.stack_file import list_stacks
 
 # The flags that are short for a setting, as in `pic init`.
 _FLAGS = {
-    "--pangolin-url": ("pangolinUrl", "URL", "the URL of the Integration API (or PANGOLIN_URL)"),
+    "--pangolin-url": ("pangolinUrl", "URL", "the URL of Pangolin (or PANGOLIN_URL)"),
     "--pangolin-org": ("pangolinOrg", "ID", "the id of the organisation (or PANGOLIN_ORG)"),
 }
 
@@ -41,7 +42,7 @@ def add(verbs: common.Verbs) -> None:
         " and paths stay the same. With --verbose, the list has every detail of each.\n\n"
         "This changes nothing, and needs no project. pic reads the key from PANGOLIN_API_KEY. In a"
         " project, pic uses the settings of the stack. Without a cluster, it proposes nothing.",
-        f"  {pic} import --pangolin-url https://api.example.com --pangolin-org home\n"
+        f"  {pic} import --pangolin-url https://pangolin.example.com --pangolin-org home\n"
         f"  {pic} import --output yaml > import.yaml",
     )
     for flag, (key, metavar, summary) in _FLAGS.items():
@@ -89,9 +90,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     settings = request.parse_settings({})
     if not (settings.pangolin_url and settings.pangolin_org):
         raise SettingsError(["name your Pangolin with --pangolin-url URL --pangolin-org ID"])
-    found = importing.propose_import(
-        request, _find_controller_entries, partial(common.print_message, options)
-    )
+    found = _propose_import(request, partial(common.print_message, options))
 
     flags = ["--stack", options.stack] if options.stack else []
     for pair in options.config:
@@ -113,6 +112,19 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         text = import_report.render_text(found, verbose=options.verbose)
         print(screen.wrap_text(text, sys.stdout), "", *steps, sep="\n")
     return 0
+
+
+def _propose_import(
+    request: ImportRequest, progress: Callable[[str], None]
+) -> import_report.Import:
+    """Return the proposals. Given the dashboard's URL, they are for the API that it serves."""
+    try:
+        return importing.propose_import(request, _find_controller_entries, progress)
+    except DashboardError as error:
+        if not error.api_url:
+            raise
+        request = replace(request, given={**request.given, "pangolinUrl": error.api_url})
+    return importing.propose_import(request, _find_controller_entries, progress)
 
 
 def _choose_file_name() -> str:

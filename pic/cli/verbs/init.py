@@ -89,7 +89,7 @@ def add(verbs: common.Verbs) -> None:
         " working Pi-hole later. pic then says what is left to do. To check a stack in a script,"
         f" run {pic} doctor.",
         f"  {pic} init\n"
-        f"  {pic} init --pangolin-url https://api.example.com --pangolin-org home\n"
+        f"  {pic} init --pangolin-url https://pangolin.example.com --pangolin-org home\n"
         f"  {pic} init --ci github --only schedule --job-kubeconfig ~/pic.kubeconfig\n"
         f"  {pic} init --ci github --only review",
     )
@@ -106,7 +106,7 @@ def _add_project_flags(verb: argparse.ArgumentParser) -> None:
     group.add_argument(
         "--pangolin-url",
         metavar="URL",
-        help="the URL of Pangolin's Integration API (default: PANGOLIN_URL)",
+        help="the URL of Pangolin's dashboard or its Integration API (default: PANGOLIN_URL)",
     )
     group.add_argument(
         "--pangolin-org",

@@ -3,6 +3,7 @@
 import argparse
 import sys
 from collections.abc import Mapping
+from dataclasses import replace
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -14,6 +15,7 @@ from pic.cluster import listing, newt_secrets
 from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.pangolin_proxy import choose_proxy
+from pic.model import api_urls
 from pic.model.names import is_label_name
 from pic.planning.guard import refusals as guard
 from pic.run import stack_config
@@ -23,6 +25,7 @@ from pic.targets.pangolin_api import provisioning
 
 # The name is also part of the names of a Secret, a Deployment and its pods.
 LONGEST_NAME = 40
+_DASHBOARD = "the URL of Pangolin's dashboard"
 
 
 def add(verbs: common.Verbs) -> None:
@@ -39,13 +42,14 @@ def add(verbs: common.Verbs) -> None:
         " site.\n\n"
         "pic reads the API key from PANGOLIN_API_KEY, and the key needs the permission Create"
         " Site. In a project, pic takes the URL of the API and the organisation from the stack.",
-        f"  {pic} site home --endpoint https://pangolin.example.com | kubectl apply -f -\n"
-        f"  {pic} site home --endpoint https://pangolin.example.com \\\n"
-        "      --pangolin-url https://api.example.com --pangolin-org acme > newt.yaml",
+        f"  {pic} site home | kubectl apply -f -\n"
+        f"  {pic} site home --pangolin-url https://pangolin.example.com --pangolin-org acme",
     )
     verb.add_argument("name", metavar="NAME", help="the name of the site")
     verb.add_argument(
-        "--endpoint", required=True, metavar="URL", help="the URL of Pangolin's dashboard"
+        "--endpoint",
+        metavar="URL",
+        help=f"{_DASHBOARD}, if the API has a host of its own",
     )
     verb.add_argument(
         "--namespace",
@@ -54,7 +58,11 @@ def add(verbs: common.Verbs) -> None:
         metavar="NAME",
         help="the existing namespace for the Secret and for newt (default: pic)",
     )
-    verb.add_argument("--pangolin-url", metavar="URL", help="the URL of the Integration API")
+    verb.add_argument(
+        "--pangolin-url",
+        metavar="URL",
+        help="the URL of Pangolin's dashboard or its Integration API",
+    )
     verb.add_argument("--pangolin-org", metavar="ID", help="the id of the organisation in Pangolin")
     verb.set_defaults(run=run)
 
@@ -66,10 +74,14 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError(problems)
     transport = listing.connect(settings, environment)
     guard.check_cluster(listing.read_cluster_id(transport, settings), settings)
-    provisioning.check_endpoint(
-        options.endpoint, settings.pangolin_ca, "--endpoint", choose_proxy(environment)
-    )
+    settings = replace(settings, pangolin_url=provisioning.find_api_url(settings, environment))
     reader = provisioning.connect_to_pangolin(settings, environment)
+    endpoint = options.endpoint or api_urls.find_dashboard_url(settings.pangolin_url)
+    if not endpoint:
+        raise SettingsError([f"the API has a host of its own, so add --endpoint, {_DASHBOARD}"])
+    provisioning.check_endpoint(
+        endpoint, settings.pangolin_ca, "--endpoint", choose_proxy(environment)
+    )
     name = options.name
     secret = newt_secrets.NewtSecret(
         transport, options.namespace, newt_secrets.format_secret_name(name)
@@ -84,7 +96,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
             options,
             f"to expose hosts through the site, run {wording.format_command('init')} --site {name}",
         )
-    manifest = newt.build_deployment(name, options.namespace, options.endpoint.rstrip("/"))
+    manifest = newt.build_deployment(name, options.namespace, endpoint.rstrip("/"))
     yaml.safe_dump(manifest, sys.stdout, sort_keys=False)
     return 0
 
@@ -101,14 +113,15 @@ def _load_settings(options: argparse.Namespace, environment: Mapping[str, str]) 
 
 
 def _find_flag_problems(options: argparse.Namespace, settings: Settings) -> list[str]:
-    endpoint = urlsplit(options.endpoint)
+    endpoint = urlsplit(options.endpoint or "")
+    is_url = endpoint.scheme in ("http", "https") and endpoint.netloc and "@" not in endpoint.netloc
     checks = (
         (
             is_label_name(options.name) and len(options.name) <= LONGEST_NAME,
             f"the name of a site may have up to {LONGEST_NAME} small letters, digits and hyphens",
         ),
         (
-            endpoint.scheme in ("http", "https") and endpoint.netloc and "@" not in endpoint.netloc,
+            is_url or options.endpoint is None,
             "--endpoint must be an http or https URL without user and password",
         ),
         (
@@ -116,7 +129,7 @@ def _find_flag_problems(options: argparse.Namespace, settings: Settings) -> list
             "newt's secret can change the whole organisation, so it must not be in the namespace"
             " default. Name a namespace of the platform team with --namespace",
         ),
-        (settings.pangolin_url, "name the Integration API with --pangolin-url URL"),
+        (settings.pangolin_url, "name Pangolin with --pangolin-url URL"),
         (settings.pangolin_org, "name the organisation with --pangolin-org ID"),
     )
     return [problem for is_met, problem in checks if not is_met]

@@ -13,6 +13,7 @@ from pic.model import servers
 from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.model.read_failures import PANGOLIN_API
 from pic.model.snapshot import Snapshot
+from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.owner_kinds import OWN_KINDS
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import Settings
@@ -27,6 +28,18 @@ class _PublishedError(PangolinError):
 def parse_api_host(settings: Settings) -> str:
     """Return the host of Pangolin's API; empty if the settings name none."""
     return servers.parse_host(settings.pangolin_url)
+
+
+def list_api_hosts(settings: Settings, memory: Memory) -> set[str]:
+    """Return the hosts to which this stack, or another one with its Pangolin, sends an API key."""
+    urls = memory.other_stacks.list_api_urls() if memory.other_stacks else ()
+    # A host that this stack serves already can only be the API of another Pangolin.
+    of_others = (
+        host
+        for host in map(servers.parse_host, urls)
+        if (entry := memory.register.hosts.get(host)) is None or entry.gone
+    )
+    return {parse_api_host(settings), *of_others} - {""}
 
 
 def make_refusal(host: str) -> Problem:

@@ -372,7 +372,7 @@ class ClaimReader:
         self.rules = rules
         self.inventory = inventory
         self.settings = settings
-        self._api_host = api_host.parse_api_host(settings)
+        self._api_hosts = api_host.list_api_hosts(settings, inventory.memory)
         self.notices = notices
         self.claimants: dict[Key, Ingress] = {}
         self.ignored: dict[Key, Stop] = {}
@@ -431,7 +431,7 @@ class ClaimReader:
         # The log keeps the claim, so that pic can explain its decision later.
         self.notices.record_decision(claim.ingress.key, claim)
         problem = check_host_policy(claim.host, claim.ingress.namespace, self.settings)
-        if self._api_host and claim.host == self._api_host:
+        if claim.host in self._api_hosts:
             problem = api_host.make_refusal(claim.host)
         if problem:
             self._refuse_host(claim.ingress, claim.host, problem)

@@ -42,7 +42,7 @@ class Inventory:
     """
 
     def __init__(self, live: Iterable[LiveResource], memory: Memory) -> None:
-        self._memory = memory
+        self.memory = memory
         self.adopt = memory.ownership.adopt
         self.owner_kinds: dict[Key, OwnerKind] = {}
         # `_add_to_indexes` fills these. Each dict is keyed by host, except `_foreign_by_key`.
@@ -124,7 +124,7 @@ class Inventory:
 
     def find_registered_entry(self, host: str, namespace: str) -> HostEntry | None:
         """Return the register's entry of a host, if the namespace has the host now; else None."""
-        entry = self._memory.find_entry(host)
+        entry = self.memory.find_entry(host)
         return entry if entry and entry.namespace == namespace and not entry.gone else None
 
     def collect_former_names(self, source: Ingress) -> tuple[FormerName, ...]:
@@ -144,12 +144,12 @@ class Inventory:
 
     @cached_property
     def _entries_with_former_names(self) -> list[HostEntry]:
-        entries = self._memory.register.hosts.values()
+        entries = self.memory.register.hosts.values()
         return [entry for entry in entries if entry.former_names and not entry.gone]
 
     def is_confirmed(self, host: str) -> bool:
         """Say whether pic's last write of a host to Pangolin is known to be complete."""
-        return self._memory.is_confirmed(host)
+        return self.memory.is_confirmed(host)
 
     def find_access_to_clear(self, host: str) -> Access:
         """Return the parts of a host's access that an unconfirmed write was to remove.
@@ -157,21 +157,21 @@ class Inventory:
         Each such part has an empty value, and all other parts are None. A write to Pangolin is
         unconfirmed until a run has seen it complete.
         """
-        return self._memory.find_access_to_clear(host)
+        return self.memory.find_access_to_clear(host)
 
     def find_registered_tunnel(self, host: str, namespace: str) -> TunnelRef | None:
         """Return the tunnel that a host of a namespace has in the register, or None."""
-        entry = self._memory.find_entry(host)
+        entry = self.memory.find_entry(host)
         return TunnelRef.from_entry(entry) if entry and entry.namespace == namespace else None
 
     def find_registered_access(self, host: str) -> Access:
         """Return the access that pic has set for a host, even if the host's entry has expired."""
-        entry = self._memory.find_entry(host) or self._memory.register.hosts.get(host)
+        entry = self.memory.find_entry(host) or self.memory.register.hosts.get(host)
         return entry.access if entry else NO_ACCESS
 
     def find_registered_tenants(self, host: str) -> tuple[str, ...]:
         """Return the namespaces that had routes for a host of a Gateway; empty if unknown."""
-        entry = self._memory.find_entry(host)
+        entry = self.memory.find_entry(host)
         return entry.tenants if entry else ()
 
     def get_own_objects(self, host: str) -> list[LiveResource]:
@@ -195,7 +195,7 @@ class Inventory:
     def find_registered_hosts(self, source: Ingress) -> list[str]:
         """Return the exposed hosts that the register has from a source, also beside others."""
         source_hash = hash_source(source.about)
-        entries = self._memory.register.hosts.values()
+        entries = self.memory.register.hosts.values()
         return [
             entry.host
             for entry in entries
@@ -225,7 +225,7 @@ class Inventory:
         if live is None:
             return "another stack"
         label = live.labels.get(names.STACK_LABEL, "")
-        if label == self._memory.ownership.stack:
+        if label == self.memory.ownership.stack:
             # A stack that was made a second time, elsewhere, has the same name as ours.
             stack_id = live.labels.get(names.STACK_ID_LABEL, "")
             return f"another stack with the name {label} and the id {stack_id}"
@@ -239,7 +239,7 @@ class Inventory:
         """
         if self.owner_kinds.get(key) is not OwnerKind.OTHER_STACK:
             return ""
-        return self._memory.find_former_stack_name(self._foreign_by_key[key])
+        return self.memory.find_former_stack_name(self._foreign_by_key[key])
 
     def list_other_stack_objects(self, host: str) -> list[LiveResource]:
         """Return the objects for a host that bear the label of another stack."""

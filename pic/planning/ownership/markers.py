@@ -10,13 +10,13 @@ of its Pi-hole. A record is live if Pi-hole has it, and an entry is `gone` once 
 removed.
 """
 
-import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from pic.core import wording
 from pic.core.text import format_first_names
 from pic.model.notices import Notice, Reason, Ref
+from pic.model.published import format_nice_id_prefix
 from pic.model.register import Register, RegisterStatus, choose_bucket
 from pic.model.resources import LiveRecord, Maker, Record, make_record_id
 from pic.model.snapshot import Snapshot
@@ -33,7 +33,6 @@ from pic.settings.stack_file import PROJECT
 UNPROVEN = "the register of this stack does not have"
 # How many characters of a stack's id and of its name a marker holds.
 _ID_LENGTH = 8
-_NAME_LENGTH = 60
 _MOST_NAMED = 3
 
 
@@ -159,21 +158,17 @@ def find_stack_with_same_marker(
     A marker has the stack's id and a simplified name, so the stacks `a.b` and `a_b` get the same
     marker if they have the same id.
     """
-    own = _format_name_for_marker(ownership.stack.removeprefix(f"{PROJECT}."))
+    own = format_nice_id_prefix(ownership.stack.removeprefix(f"{PROJECT}."), settings.stack_id)
     # If pic deploys through an operator (`namespaced`), its objects have labels in place of this
     # marker, so no other stack can collide with it.
     registers = None if snapshot.schema.namespaced else snapshot.registers
     others = _list_other_registers(registers or {}, ownership.stack, ownership.earlier)
     for name, register in others:
         # `known` says which Pangolin, organisation and stack id that register is for.
-        if _format_name_for_marker(name) == own and matches_settings(register.known, settings):
+        is_same = format_nice_id_prefix(name, settings.stack_id) == own
+        if is_same and matches_settings(register.known, settings):
             return name
     return ""
-
-
-def _format_name_for_marker(name: str) -> str:
-    """Return the name of a stack as the identifier of a resource in Pangolin spells it."""
-    return re.sub(r"[^A-Za-z0-9]+", "-", name)[:_NAME_LENGTH].strip("-")
 
 
 def _list_other_registers(

@@ -13,10 +13,13 @@ The stack that wants a name judges another stack's entry by its own `pic:tenants
 should have the same values.
 """
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from datetime import datetime
+from enum import Enum, auto
 
+from pic.model import api_urls
+from pic.model.published import Known, format_nice_id_prefix
 from pic.model.register import (
     AnyEntry,
     Bucket,
@@ -29,6 +32,15 @@ from pic.model.register import (
 )
 from pic.model.snapshot import Snapshot
 from pic.settings.parse import Settings
+from pic.settings.stack_file import PROJECT
+
+
+class Place(Enum):
+    """Where another stack deploys, seen from this stack's organisation in Pangolin."""
+
+    HERE = auto()
+    ELSEWHERE = auto()
+    UNKNOWN = auto()
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,36 +71,46 @@ class OtherStackEntry[Entry: (HostEntry, RecordEntry)]:
 
 @dataclass(frozen=True, slots=True)
 class OtherStacks:
-    """The registers of the other stacks, by their labels."""
+    """The registers of the other stacks, by their labels.
+
+    Attributes:
+        places: Where each of them deploys, if it and this stack both use the Integration API.
+    """
 
     registers: tuple[tuple[str, Register], ...]
     cluster_id: str
     settings: Settings
+    places: Mapping[str, Place] = frozendict()
+
+    def list_api_urls(self) -> list[str]:
+        """Return the URLs at which the other stacks may reach this stack's Pangolin."""
+        return [
+            register.known.url
+            for stack, register in self.registers
+            if register.known and self.places.get(stack) in (Place.HERE, Place.UNKNOWN)
+        ]
 
     def list_host_entries(self, host: str) -> list[OtherStackEntry[HostEntry]]:
         """Return the other stacks' entries of a host, the oldest first.
 
         Stacks that deploy to another Pangolin or organisation are left out, and so are entries that
-        were restored from another cluster.
+        were restored from another cluster. Where that is in doubt, only removed hosts count: a live
+        one would show in this Pangolin.
         """
         found = []
         uses_api = self.settings.capabilities.direct
-        own_organisation = self.settings.pangolin_url, self.settings.pangolin_org
         for stack, register in self.registers:
             entry = register.hosts.get(host)
             organisation = register.known
             # `_find_local_bucket` is None for an entry that was restored from another cluster.
             if not entry or not self._find_local_bucket(register, host):
                 continue
-            if (
-                uses_api
-                and organisation
-                and (organisation.url, organisation.org) != own_organisation
-            ):
+            place = self.places.get(stack, Place.HERE)
+            if place is Place.ELSEWHERE or (place is Place.UNKNOWN and not entry.gone):
                 continue
             # Only a stack that uses the Integration API stores an organisation or a `spec_hash`.
             other_uses_api = bool(organisation or entry.spec_hash)
-            is_same_target = other_uses_api == uses_api
+            is_same_target = other_uses_api == uses_api and place is Place.HERE
             found.append(OtherStackEntry(stack, entry, is_same_target))
         return sorted(found, key=lambda other: other.rank)
 
@@ -141,7 +163,33 @@ def find_other_stacks(
     """Return the registers of all stacks whose label is not in `own`; None if there are none."""
     registers = snapshot.registers or {}
     others = tuple((stack, registers[stack]) for stack in sorted(registers) if stack not in own)
-    return OtherStacks(others, snapshot.cluster_id, settings) if others else None
+    if not others:
+        return None
+    places = {
+        stack: _locate_stack(stack, register.known, snapshot, settings)
+        for stack, register in others
+        if register.known and settings.capabilities.direct
+    }
+    return OtherStacks(others, snapshot.cluster_id, settings, places)
+
+
+def _locate_stack(stack: str, known: Known, snapshot: Snapshot, settings: Settings) -> Place:
+    """Find out whether another stack deploys to this stack's organisation.
+
+    One Pangolin can have two URLs, and its API does not say which installation it is. But the other
+    stack's resources carry its marker.
+    """
+    urls = {api_urls.normalise_api_url(url) for url in (known.url, settings.pangolin_url)}
+    if known.org != settings.pangolin_org:
+        return Place.ELSEWHERE
+    if len(urls) == 1:
+        return Place.HERE
+    marker = format_nice_id_prefix(stack.removeprefix(f"{PROJECT}."), known.stack_id)
+    resources = snapshot.published.resources if snapshot.published else ()
+    if any(resource.nice_id.startswith(marker) for resource in resources):
+        return Place.HERE
+    has_both_forms = sum(bool(api_urls.find_dashboard_url(url)) for url in urls) == 1
+    return Place.UNKNOWN if has_both_forms else Place.ELSEWHERE
 
 
 def has_lost_conflict(entry: AnyEntry) -> bool:

@@ -68,6 +68,7 @@ class SetupResult:
 
     Attributes:
         site: The site that was chosen; empty if the settings stay as they are.
+        url: The URL of the API, if pic has found it from the dashboard's; else empty.
         problems: What would stop a run, with the remedies.
         notes: What was checked.
         is_open: A question has no answer, without which the stack exposes no host.
@@ -81,3 +82,4 @@ class SetupResult:
     is_open: bool = False
     is_unread: bool = False
     unchecked: Sequence[Line] = ()
+    url: str = ""

@@ -9,7 +9,7 @@ from pic.model.access_control.secrets import Stamp
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import Plan
 from pic.model.ports import Port
-from pic.model.published import Published
+from pic.model.published import Published, format_nice_id_prefix
 from pic.model.resource_id import NO_ID
 from pic.model.resource_types import OBJECT, PUBLIC_TYPE, READS_SECRETS, WAS_PRIVATE
 from pic.model.resources import LiveResource, Resource
@@ -24,7 +24,12 @@ from pic.targets.pangolin_api.host import PangolinHost, get_new_host_name
 lazy from pic.targets.pangolin_api import access, members, sites
 lazy from pic.targets.pangolin_api.client.model import Wanted
 lazy from pic.targets.pangolin_api.provider import inputs
-lazy from pic.targets.pangolin_api.provider.resource import ENDS_BLOCK, KEEPS_CREDENTIALS, UNREAD
+lazy from pic.targets.pangolin_api.provider.resource import (
+    ENDS_BLOCK,
+    KEEPS_CREDENTIALS,
+    LABELS,
+    UNREAD,
+)
 
 DELETE_TIMEOUT = "5m"
 _NO_DOMAIN = "none"
@@ -134,6 +139,7 @@ def _build_declaration(
     if live and get_new_host_name(live) and (resource.leaves or resource.keeps_rename):
         wanted = _with_dashboard_host(wanted, rows.published, live)
     properties = {**inputs.encode(wanted), OBJECT: "/".join(resource.key)}
+    properties |= {LABELS: list(resource.inherited_labels)} if resource.inherited_labels else {}
     if routing.why:
         properties[UNREAD] = routing.why
     elif live and _would_write_unread_list(resource, live):
@@ -240,7 +246,7 @@ def format_marker_prefix(label: str, stack_id: str) -> str:
         label: The value of its stack label.
         stack_id: Its `pic:stackId`.
     """
-    return naming.format_prefix(label.removeprefix(f"{PROJECT}."), stack_id)
+    return format_nice_id_prefix(label.removeprefix(f"{PROJECT}."), stack_id)
 
 
 def _choose_nice_id(resource: Resource, host: str, rows: _Rows, live: LiveResource | None) -> str:

@@ -13,7 +13,7 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.remedies import CreateSite
 from pic.model.notices import Reason
 from pic.model.ports import Port
-from pic.model.published import BaseDomain, PublicResource, Published, Site
+from pic.model.published import BaseDomain, PublicResource, Published, Site, format_nice_id_prefix
 from pic.model.spec import parse_site_list
 from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts import api_host
@@ -37,9 +37,9 @@ from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base import plugin_check
 from pic.targets.base.doctor_context import DoctorContext, make_error_finding
-from pic.targets.pangolin_api import doctor_audit, needs, rules
+from pic.targets.pangolin_api import doctor_audit, doctor_versions, needs, rules
 from pic.targets.pangolin_api import doctor_features as features
-from pic.targets.pangolin_api.client import client, naming, self_test
+from pic.targets.pangolin_api.client import client, self_test
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts
 from pic.targets.pangolin_api.client.reading import Reader
 
@@ -174,12 +174,13 @@ def _check_organisation(reader: Reader, settings: Settings, raw: RawSnapshot) ->
         RESOURCES, f"{len(ours)} belong to this stack, {len(resources) - len(ours)} do not"
     )
     yield from features.check_features(reader, raw, ours, settings)
+    yield from doctor_versions.check_newer_features(reader, raw)
 
 
 def _is_ours(row: PublicResource, settings: Settings) -> bool:
     """Say whether a resource's niceId, `pic-STACK-ID-HASH`, has the id of this stack."""
     # The name of the stack is part of the marker as well, but its id tells stacks apart.
-    stack_id_part = f"-{naming.format_prefix('', settings.stack_id).split('-')[-2]}-"
+    stack_id_part = f"-{format_nice_id_prefix('', settings.stack_id).split('-')[-2]}-"
     return (
         bool(settings.stack_id) and row.nice_id.startswith("pic-") and stack_id_part in row.nice_id
     )

@@ -33,6 +33,12 @@ PROXY_PROTOCOL = "proxyProtocol"
 CHECK_REQUEST = "hcMethod"
 # `hand_made` names the headers, and a health check is named as a whole.
 _NAMED_ELSEWHERE = ("headers", "responseHeaders", HOST_HEADER.field, CHECK_REQUEST)
+# The switches that are on in a new resource, with the phrase for each that is off.
+_SWITCHED_OFF = {
+    "ssl": "HTTPS switched off",
+    "forwardIdentityHeaders": "the setting that switches off identity headers",
+    "requestLogging": "the setting that switches off the log of requests",
+}
 _UNREAD = "the settings that pic has not read"
 
 
@@ -89,8 +95,7 @@ def _describe_host_settings(fields: Raw) -> Iterator[tuple[str, str]]:
     # The value of this option is the id of an identity provider, which the phrase leaves out.
     redirects = bool(fields.get("skipToIdpId"))
     phrases["skipToIdpId"] = "the redirect to an identity provider" if redirects else ""
-    if fields.get("ssl") is False:
-        yield "ssl", "HTTPS switched off"
+    yield from ((name, text) for name, text in _SWITCHED_OFF.items() if fields.get(name) is False)
     yield from ((name, phrase) for name, phrase in phrases.items() if phrase)
     if _is_on(fields, "maintenanceModeEnabled"):
         yield "maintenanceModeEnabled", "the maintenance page"
@@ -121,6 +126,7 @@ def list_additions(detail: Detail, own: Access) -> list[str]:
         phrases += (_name_check(backend) for backend in detail.targets if backend.health)
     phrases += (_name_disabled(backend) for backend in detail.targets if not backend.enabled)
     phrases += _name_disabled_rules(detail, own.rules or ())
+    phrases += _name_own_redirects(detail)
     return list(dict.fromkeys(phrases))
 
 
@@ -134,6 +140,10 @@ def _name_disabled(backend: Backend) -> str:
 
 def _name_disabled_rules(detail: Detail, own: Sequence[AccessRule]) -> list[str]:
     return [f"the disabled rule {rule}" for rule in detail.disabled_rules if rule not in own]
+
+
+def _name_own_redirects(detail: Detail) -> list[str]:
+    return sorted(str(redirect) for redirect in detail.redirects if redirect.resource)
 
 
 def list_kept_and_lost_settings(
@@ -186,6 +196,7 @@ def list_kept_and_lost_settings(
     ]
     if asked.rules is not None:
         settings += [(phrase, False) for phrase in _name_disabled_rules(detail, asked.rules)]
+    settings += [(phrase, True) for phrase in _name_own_redirects(detail)]
     distinct = dict.fromkeys(settings)
     kept = [phrase for phrase, stays in distinct if stays]
     lost = [phrase for phrase, stays in distinct if not stays]

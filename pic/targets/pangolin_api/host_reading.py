@@ -21,15 +21,28 @@ from pic.model.published import (
 )
 from pic.model.resource_id import ResourceId
 from pic.targets.base.interface import HostReader
-from pic.targets.pangolin_api import access, forwarding, reading
-from pic.targets.pangolin_api.client import model, naming, old_members, policies, readback, targets
+from pic.targets.pangolin_api import access, forwarding, reading, redirects
+from pic.targets.pangolin_api.client import (
+    model,
+    naming,
+    old_members,
+    parse,
+    policies,
+    readback,
+    targets,
+)
 from pic.targets.pangolin_api.client.connection import IN_FLIGHT
-from pic.targets.pangolin_api.client.errors import GoneError, RejectedError, is_not_allowed
+from pic.targets.pangolin_api.client.errors import (
+    GoneError,
+    NoRouteError,
+    RejectedError,
+    is_not_allowed,
+)
 from pic.targets.pangolin_api.client.reading import Reader, ResourceReader, contradicts_row
 
 _LISTS = {DetailLevel.RULES: (Part.RULES,), DetailLevel.PROTECTION: policies.PROTECTION}
-# The lists of roles, users and share links serve all hosts.
-# Before 1.18, the first two take two tries.
+# The lists of roles, users, share links and redirects serve all hosts.
+# Before 1.18, the first two take two tries, but there are no redirects.
 _SHARED_REQUESTS = 5
 
 
@@ -93,6 +106,9 @@ class ApiHostReader:
         detail = _build_detail(
             live, access.convert_live_access(live, question.managed, self._members)
         )
+        redirects_failure = ""
+        if question.level is DetailLevel.WHOLE:
+            detail, redirects_failure = _with_redirects(detail, reader, live)
         problem = ""
         # For a resource without backends, the next update sends every switch that is unknown.
         if live.targets or live.unread:
@@ -109,7 +125,7 @@ class ApiHostReader:
             policy=self._intern_value(policy, policy.rules),
             detail=detail,
             problem=problem,
-            failure=_find_read_failure(policy),
+            failure=_find_read_failure(policy) or redirects_failure,
         )
 
     def _fetch_policy(self, question: Question) -> AccessPolicy:
@@ -165,6 +181,18 @@ class ApiHostReader:
         return live, policies.fetch_rest_of_policy(reader, live, row, self._members, managed)
 
 
+def _with_redirects(detail: Detail, reader: ResourceReader, live: model.Live) -> tuple[Detail, str]:
+    """Return the settings with the host's redirects, and why a permitted request has failed."""
+    # Redirects came with the same release as that field.
+    if live.port or parse.IDENTITY_HEADERS not in live.fields:
+        return detail, ""
+    try:
+        found = redirects.select_redirects(reader.fetch_redirects(), reader.row)
+    except (RejectedError, NoRouteError) as error:
+        return replace(detail, redirects_unread=str(error)), _describe_failure(error)
+    return replace(detail, redirects=found), ""
+
+
 def _may_lose_members(question: Question, policy: AccessPolicy) -> bool:
     """Say whether the members of a public host are to change, or pic has yet to take it over."""
     row = question.row
@@ -177,7 +205,7 @@ def _may_lose_members(question: Question, policy: AccessPolicy) -> bool:
     )
 
 
-def _describe_failure(error: RejectedError) -> str:
+def _describe_failure(error: PangolinError) -> str:
     """Return the message of an error; empty if the key may not send the request."""
     return "" if is_not_allowed(error) else str(error)
 
@@ -243,7 +271,8 @@ def _narrow_reading(earlier: HostReading, question: Question) -> HostReading:
     if earlier.detail is None:
         # Only the level WHOLE goes on to the policy after Pangolin has refused the settings.
         return replace(earlier, question=question, policy=None)
-    return replace(earlier, question=question, policy=policy)
+    detail = replace(earlier.detail, redirects=(), redirects_unread="")
+    return replace(earlier, question=question, policy=policy, detail=detail)
 
 
 def _build_detail(live: model.Live, asked: Access) -> Detail:

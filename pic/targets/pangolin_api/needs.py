@@ -50,6 +50,7 @@ class Needs:
         credentials: The names in `access.CREDENTIALS` that are in use.
         providers: The identity providers, since one is named.
         rule_kinds: Which kinds of rule Pangolin has, since a rule depends on its version.
+        labels: Whether the key may attach labels, since a new resource inherits some.
     """
 
     members: bool = False
@@ -59,6 +60,7 @@ class Needs:
     names: bool = False
     providers: bool = False
     rule_kinds: bool = False
+    labels: bool = False
 
 
 NOTHING = Needs()
@@ -214,6 +216,8 @@ def find_unmet_needs(snapshot: Snapshot, published: Published, plan: Plan, memor
         response_headers=headers,
         names=private_names,
         providers=providers,
+        labels=published.attaches_labels is None
+        and any(resource.inherited_labels for resource in plan.resources),
     )
 
 

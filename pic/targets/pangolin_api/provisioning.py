@@ -9,18 +9,19 @@ for, as `ORGANISATION/ID`.
 
 import ssl
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from urllib.parse import urlsplit
 
 from pic.cluster.newt_secrets import NewtCredentials, NewtSecret
 from pic.core import http, logs, wording
-from pic.core.errors import FailureClass, PangolinError, SettingsError
+from pic.core.errors import DashboardError, FailureClass, PangolinError, SettingsError
 from pic.core.pangolin_proxy import DIRECT, ProxyChoice
 from pic.core.remedies import RenameSite, UseSite
 from pic.model.published import Site
 from pic.model.spec import parse_site_list
 from pic.settings.parse import Settings
 from pic.targets.pangolin_api import rules
-from pic.targets.pangolin_api.client import client, responses
+from pic.targets.pangolin_api.client import client, dashboard, responses
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts, make_ca_error
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
@@ -51,6 +52,18 @@ def connect_to_pangolin(settings: Settings, environment: Mapping[str, str]) -> R
     return reader
 
 
+def find_api_url(settings: Settings, environment: Mapping[str, str]) -> str:
+    """Return the URL of the API: that of the settings, unless it is a dashboard with the API."""
+    server = client.ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
+    try:
+        client.connect(server, environment, replace(TIMEOUTS, retries=0))
+    except DashboardError as error:
+        return error.api_url or settings.pangolin_url
+    except PangolinError:
+        pass  # The caller's own requests meet the same error, and report it.
+    return settings.pangolin_url
+
+
 def check_endpoint(url: str, ca: str, setting: str, proxy: ProxyChoice = DIRECT) -> None:
     """Check that newt will find Pangolin's dashboard at a URL. The request carries no key.
 
@@ -77,7 +90,7 @@ def check_endpoint(url: str, ca: str, setting: str, proxy: ProxyChoice = DIRECT)
         problem = f"does not answer ({error.root})"
         is_down = not isinstance(error.root, ssl.SSLCertVerificationError)
     else:
-        if response.decode_or_quote()[0] == {"message": "Healthy"}:
+        if response.decode_or_quote()[0] == dashboard.HEALTHY:
             return
         problem = f"does not answer as Pangolin's dashboard does (status {response.status})"
         is_down = response.status >= 500

@@ -14,7 +14,7 @@ from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.targets.base.doctor_context import DoctorContext
 from pic.targets.base.setup import NEEDED, Ask, Line, Rerun, SetupResult, ask_until_valid
-from pic.targets.pangolin_api import doctor, doctor_audit
+from pic.targets.pangolin_api import doctor, doctor_audit, provisioning
 from pic.targets.pangolin_api.client.connection import KEY
 
 SITE_QUESTION = "Name of the site in Pangolin that reaches this cluster: "
@@ -51,6 +51,9 @@ def review(
         host=socket.gethostname(),
         now=datetime.now(UTC),
     )
+    url = provisioning.find_api_url(settings, environment)
+    found_url = "" if url == settings.pangolin_url else url
+    settings = replace(settings, pangolin_url=url)
     sites = _fetch_sites(context, settings)
     site = _choose_site(sites, settings, ask) if must_choose_site else ""
     settings = replace(settings, default_tunnel=site or settings.default_tunnel)
@@ -84,6 +87,7 @@ def review(
     is_unread = bool(problems) and not sites
     return SetupResult(
         site=site,
+        url=found_url,
         problems=problems,
         notes=() if problems else (accepted, *warnings),
         is_open=is_open,
@@ -93,7 +97,7 @@ def review(
 
 def _list_unset_settings(settings: Settings) -> Iterator[Line]:
     if not settings.pangolin_url:
-        yield Rerun("The URL of the Integration API is not set. Run ", "--pangolin-url URL")
+        yield Rerun("The URL of Pangolin is not set. Run ", "--pangolin-url URL")
     if not settings.pangolin_org:
         yield Rerun("The id of the organisation is not set. Run ", "--pangolin-org ID")
 

@@ -13,7 +13,7 @@ from pic.model.spec import Spec
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.paths import choose_served_path
 from pic.targets.base.interface import StatusRequest
-from pic.targets.pangolin_api import forwarding, rules
+from pic.targets.pangolin_api import forwarding, redirects, rules
 from pic.targets.pangolin_api.client.check_requests import HOST_ADVICE
 from pic.targets.pangolin_api.host import get_new_host_name
 from pic.targets.pangolin_api.live import UNLISTED
@@ -63,6 +63,8 @@ def _build_row(
     if sent:
         note = f"it sends {sent}, which its backend must expect: the dashboard sets that"
         problems.append(HostProblem(Link.RESOURCE, ReadyState.READY, note))
+    active = redirects.list_active_redirects(detail, row)
+    problems += map(redirects.make_redirect_remark, active)
     # Only a host on the internet has an address that anyone can open.
     has_url = not row.private and not row.port
     if not row.enabled:
@@ -82,6 +84,7 @@ def _build_row(
         path=choose_served_path((live.spec if live.routing.is_read else planned).targets),
         ruled=bool(live.policy.rules or live.policy.shared),
         has_login=live.policy.has_login,
+        redirects_to=tuple(redirect.destination for redirect in active),
         sites=tuple(sorted(sites.items())) if len(sites) > 1 else (),
         is_direct=True,
     ).with_problems(*problems)

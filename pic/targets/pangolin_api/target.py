@@ -52,7 +52,15 @@ from pic.targets.base.interface import (
     Target,
 )
 from pic.targets.base.setup import Ask, SetupResult
-from pic.targets.pangolin_api import declaration, forwarding, known, rules, take_over
+from pic.targets.pangolin_api import (
+    declaration,
+    forwarding,
+    inherited_labels,
+    known,
+    redirects,
+    rules,
+    take_over,
+)
 from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.host import PangolinHost
 lazy from pic.backend.state import StateResource
@@ -253,6 +261,8 @@ class PangolinApi(Target):
         # The guard may have held a change for approval, which changes what the host loses.
         resources = forwarding.with_losses(plan.resources, request.snapshot)
         plan = replace(plan, resources=tuple(resources))
+        plan = inherited_labels.with_inherited_labels(request, desired, plan, notices)
+        notices.put(*redirects.list_unchecked_removals(request.snapshot, plan))
         if plan.register is None:
             return plan
         memory = request.memory

@@ -6,6 +6,7 @@ import ssl
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -24,6 +25,7 @@ from tests.support.wording import says
 
 HOST = "web.example.com"
 PAGE, HTML = f"<!DOCTYPE html>{' ' * 70_000}<title>", {"Content-Type": "text/html"}
+NO_PAGE = "The server can not find the requested page"
 LOGIN = "https://pangolin.example.com/auth/resource/0-1?redirect=https%3A%2F%2Fweb.example.com%2F"
 
 
@@ -75,6 +77,10 @@ def serving(
         (Answer(403, "Forbidden"), ProbeOutcome.REFUSED),
         (Answer(404, "404 page not found\n"), ProbeOutcome.NOTHING),
         (Answer(502, "Bad Gateway"), ProbeOutcome.NOTHING),
+        (Answer(404, f'{PAGE}404</title><meta content="{NO_PAGE}">', HTML), ProbeOutcome.NOTHING),
+        (Answer(404, f"404 Not Found\n{NO_PAGE}\n"), ProbeOutcome.NOTHING),
+        (Answer(404, f"{PAGE}404</title><p data-l10n>{NO_PAGE}</p>", HTML), ProbeOutcome.BACKEND),
+        (Answer(200, f"{PAGE}{NO_PAGE}</title>", HTML), ProbeOutcome.BACKEND),
     ],
     ids=lambda it: it.name if isinstance(it, ProbeOutcome) else None,
 )
@@ -303,3 +309,21 @@ def test_a_request_that_fails_does_not_prove_a_host_closed(access, is_unreachabl
     report = https_probe.read_and_probe(lambda: StatusReport((row(access),)), lambda *_: found)
 
     assert report.is_ready == is_ready
+
+
+@pytest.mark.parametrize(
+    ("code", "origin", "state"),
+    [
+        (307, "https://new.example.org", ReadyState.READY),
+        (302, "https://new.example.org", ReadyState.ERROR),
+        (307, "https://other.example.org", ReadyState.ERROR),
+    ],
+)
+def test_only_a_redirect_of_pangolin_may_answer_in_place_of_the_login(code, origin, state):
+    row = StatusRow(HOST, "prod", "web", readiness=ReadyState.READY, access="login", path="/")
+    report = StatusReport((replace(row, redirects_to=("https://new.example.org",)),))
+    result = https_probe.classify_response(code, f"{origin}/x", b"")
+
+    [probed] = https_probe.read_and_probe(lambda: report, lambda *_: result).rows
+
+    assert probed.readiness is state

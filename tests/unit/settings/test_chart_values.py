@@ -23,6 +23,7 @@ def test_the_sites_are_named_after_the_release():
     values = {"pangolin": {"url": "https://p.example.com"}, "site": {"count": 2}}
     assert derive_settings({**values, "pihole": {"enabled": True}}, "edge") == {
         "targets": ["pangolin-api", "pihole"],
+        "pangolinUrl": "https://p.example.com/api/v1/integration",
         "defaultTunnel": "edge,edge-2",
         "ingressStatus": "p.example.com",
     }

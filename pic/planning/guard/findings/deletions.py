@@ -174,6 +174,9 @@ class Deletions:
         # What the API key may not list can be there too.
         unlistable = map(live.policy.get_unread_reason, sorted(live.policy.unlistable))
         failure = live.read_failure or next(unlistable, None)
+        if not settings and not failure and host.is_closed:
+            # A key that may list redirects may have closed it for one.
+            failure = live.redirects_unread
         if not settings and not failure:
             return None
         return HandMadeLoss(settings=settings, read_failure=failure)

@@ -19,13 +19,13 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
 from pic.core.pangolin_proxy import DIRECT, ProxyChoice
 from pic.core.remedies import Set
+from pic.model import api_urls
 from pic.targets.pangolin_api.client.errors import GivenUpError, make_invalid_error
 
 KEY = credentials.API_KEY
 IN_FLIGHT = 4
 # The reasons that versions of OpenSSL give for a response in plain text.
 _NOT_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE")
-_PREFIX = "/v1"
 DOWN = (502, 503, 504)  # what a proxy answers in place of a dead Pangolin
 LARGEST = 256 * 2**20  # bytes of a response; far more than any page of a list
 # More than are in flight, so that one short outage does not end a run.
@@ -143,11 +143,6 @@ def read_api_key(environment: Mapping[str, str]) -> str:
     return key
 
 
-def normalise_url(url: str) -> str:
-    """Return the base URL of the Integration API, without the version that a user copied."""
-    return url.rstrip("/").removesuffix(_PREFIX).rstrip("/")
-
-
 @dataclass(frozen=True, slots=True)
 class Connection:
     """Sends requests to one Integration API.
@@ -216,7 +211,9 @@ class Connection:
             "User-Agent": "pic",
         }
         content = None if body is None else json.dumps(body).encode()
-        request = http.Request(method, f"{self.url}{_PREFIX}{path_and_query}", headers, content)
+        request = http.Request(
+            method, api_urls.format_base_url(self.url) + path_and_query, headers, content
+        )
         policy = http.Policy(self.timeouts, LARGEST, repeated=("GET", "POST", "DELETE"))
         try:
             response = http.send(self._pool, policy, request)
@@ -261,8 +258,7 @@ class Connection:
             )
         message = (
             f"no answer from {self.url} ({_describe_connection_failure(error)})."
-            " Check that Pangolin runs with flags.enable_integration_api,"
-            f" and check {wording.name_setting('pangolinUrl')}"
+            f" Check that Pangolin runs, and check {wording.name_setting('pangolinUrl')}"
         )
         return PangolinError(self._proxy.with_advice(message))
 
@@ -283,7 +279,7 @@ def open_connection(
     Raises:
         PangolinError: The certificate file is not readable, or a proxy would see the key.
     """
-    base = normalise_url(url)
+    base = api_urls.normalise_api_url(url)
     try:
         context = http.make_tls_context(ca_file=ca) if urlsplit(base).scheme == "https" else None
     except OSError as error:

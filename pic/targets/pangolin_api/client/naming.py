@@ -10,22 +10,10 @@ from functools import lru_cache
 
 from pic.core.json_values import Raw, as_str
 from pic.model import formats
-from pic.model.published import MARK, PublicResource
+from pic.model.published import MARK, PublicResource, format_nice_id_prefix
 
-_LONGEST_STACK = 60
 _LONGEST_NAME = 230  # before its mark, since a name has 255 characters at most
 _HASH_LENGTH = 12  # hexadecimal digits; with 8, two of 10,000 hosts would often collide
-
-
-def format_prefix(stack: str, stack_id: str) -> str:
-    """Return the prefix of the niceIds of a stack: `pic-<stack>-<8 of stack id>-`.
-
-    Pangolin allows letters, digits and hyphens only. The id tells stacks apart whose names become
-    equal.
-    """
-    name = re.sub(r"[^A-Za-z0-9]+", "-", stack)[:_LONGEST_STACK].strip("-") or "stack"
-    short_id = re.sub("[^A-Za-z0-9]", "", stack_id)[:8] or "x"
-    return f"{MARK}{name}-{short_id}-"
 
 
 def parse_stack_name(nice: str) -> str:
@@ -46,7 +34,7 @@ def is_of_stack(nice: str, stack: str) -> bool:
 
 def format_nice_id(stack: str, stack_id: str, host: str) -> str:
     """Return the niceId of the resource of a host."""
-    return f"{format_prefix(stack, stack_id)}{_hash_host(host)}"
+    return f"{format_nice_id_prefix(stack, stack_id)}{_hash_host(host)}"
 
 
 def is_for_host(nice: str, host: str) -> bool:

@@ -9,6 +9,8 @@ from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map, a
 from pic.model.ports import TCP, UDP, Port
 from pic.model.published import (
     BaseDomain,
+    DashboardRedirect,
+    Label,
     ListedSite,
     PublicBackend,
     PublicResource,
@@ -33,6 +35,9 @@ from pic.targets.pangolin_api.client.model import (
 HEADERS = "headers"
 REQUEST_HEADERS = "requestHeaders"
 RESPONSE_HEADERS = "responseHeaders"
+# Each resource has the first field from Pangolin 1.25 on, and the second from 1.29 on.
+IDENTITY_HEADERS = "forwardIdentityHeaders"
+REQUEST_LOGGING = "requestLogging"
 # Pangolin stores these switches for a port too, where nothing heeds them.
 _OF_PORT = dict.fromkeys((SSO, WHITELIST, RULED, BLOCK), False)
 _EXACT = "cname"  # the kind of a base domain that covers no host below it
@@ -142,6 +147,27 @@ def parse_listed_resource(row: Raw) -> PublicResource:
         ssl=get_flag(row, "ssl") is not False,
         http=not port and as_str(row.get("mode")) in ("", "http"),
         certificate=not port and get_flag(row, "mtls") is True,
+        labels=parse_labels(row),
+    )
+
+
+def parse_labels(row: Raw) -> tuple[Label, ...]:
+    """Parse the labels in a row of the list of public or of private resources."""
+    labels = (as_map(label, "labels[]") for label in as_list(row.get("labels"), "labels"))
+    return tuple(
+        Label(require_number(label, "labelId"), as_str(label.get("name"))) for label in labels
+    )
+
+
+def parse_redirect(row: Raw) -> DashboardRedirect:
+    """Parse a row of the list of redirects."""
+    name = filter(None, (as_str(row.get("subdomain")), as_str(row.get("baseDomain"))))
+    return DashboardRedirect(
+        resource=as_int(row.get("resourceId")) or 0,
+        host=(as_str(row.get("resourceFullDomain")) or ".".join(name)).lower(),
+        path=as_str(row.get("matchPath")),
+        destination=as_str(row.get("destinationHost")),
+        enabled=get_flag(row, "enabled") is not False,
     )
 
 

@@ -89,6 +89,7 @@ def _parse_row(row: Raw) -> tuple[PublicResource, Live]:
     listed = PublicResource(
         id=ResourceId.of_private(parse.require_number(row, "siteResourceId")),
         nice_id=as_str(row.get("niceId")),
+        labels=parse.parse_labels(row),
         name=name.removesuffix(BLOCKED).removesuffix(BLOCKED_AND_DISABLED),
         host=(as_str(row.get("alias")) or as_str(row.get("fullDomain"))).lower(),
         enabled=is_on or name.endswith(BLOCKED),

@@ -20,6 +20,8 @@ from pic.targets.pangolin_api.client.errors import (
 _LONGEST_QUOTE = 200  # characters of a message of Pangolin
 _LACKS_ACTION = "permission"  # a word of the message
 _LACKS_ROOT = "root access"
+_NO_SESSION = "Unauthorized"
+_NO_TOKEN = {"error": "CSRF token missing or invalid"}
 _ORG_IN_PATH = re.compile(r" /org/([^/?]+)")
 _PLAIN_SECRET = re.compile(r"[A-Za-z0-9]{32,}")
 _PIECE = 4  # characters; fewer give nothing away, and occur in ordinary words
@@ -30,6 +32,7 @@ _HIDDEN = "[hidden]"
 _LABELS = {
     "listOrgDomains": "List Organization Domains",
     "listIdps": "List IDP",
+    "attachLabelToItem": "Attach Label",
     "listResourceRoles": "List Allowed Resource Roles",
     "setResourceRoles": "Set Allowed Resource Roles",
     "getResourceWhitelist": "Get Resource Email Whitelist",
@@ -127,7 +130,15 @@ def _is_forbidden_by_pangolin(response: ApiResponse) -> bool:
 
 
 def _lacks_route(response: ApiResponse) -> bool:
-    """Say whether the endpoint does not exist. For a missing object, Pangolin's 404 is JSON."""
+    """Say whether the endpoint does not exist. For a missing object, Pangolin's 404 is JSON.
+
+    At the dashboard's address, what the API does not know goes on to the dashboard. That asks for a
+    browser's session or token, whatever the key is. The API's own 401 always names the key.
+    """
+    if response.status == 401:
+        return quote_message(response) == _NO_SESSION
+    if response.status == 403:
+        return response.body == _NO_TOKEN
     return response.status == 404 and response.body is None
 
 
@@ -144,7 +155,7 @@ def _make_status_error(response: ApiResponse, request: str, action: str) -> Pang
     """Return the error for a failed response. Callers tell the causes apart by its class."""
     if _lacks_route(response):
         return NoRouteError(
-            f"{response.server} does not know {request} (404, not JSON)."
+            f"{response.server} does not know {request} ({response.status})."
             f" Check that {wording.name_setting('pangolinUrl')} is the URL of the Integration API"
             " and not that of the dashboard, and check the version of Pangolin",
             kind=FailureClass.INVALID,

@@ -19,7 +19,7 @@ from pic.model.access_control import access
 from pic.model.backends import Backend
 from pic.model.pass_through import OPTIONS, Option, OptionValues
 from pic.model.ports import TCP, UDP, Port
-from pic.model.published import BaseDomain, PublicResource
+from pic.model.published import BaseDomain, PublicResource, format_nice_id_prefix
 from pic.model.resource_id import NO_ID, ResourceId
 from pic.targets.pangolin_api.client import (
     naming,
@@ -159,7 +159,7 @@ def _fetch_test_domain(client: Client) -> BaseDomain:
 def _format_test_label(name: str, stack_id: str) -> str:
     """Return the niceId of a test resource, which is also the subdomain of a test host."""
     # Without the hyphen at the end, no stack takes it for one of its hosts.
-    return naming.format_prefix(name, stack_id).removesuffix("-").lower()
+    return format_nice_id_prefix(name, stack_id).removesuffix("-").lower()
 
 
 def _build_test_host(domain: BaseDomain, label: str) -> Wanted:

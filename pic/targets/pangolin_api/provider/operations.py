@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.json_values import Raw, as_str
+from pic.core.json_values import Raw, as_int, as_list, as_str
 from pic.model.access_control.access import CREDENTIALS
 from pic.model.access_control.policy import Part
 from pic.model.access_control.secrets import Stamp
@@ -20,7 +20,7 @@ from pic.model.resource_id import ResourceId
 from pic.model.resource_types import UNCLAIMED, WAS_PRIVATE
 from pic.targets.base.partial import Partial, PartialError
 from pic.targets.base.values import wrap_values
-from pic.targets.pangolin_api.client import lag, naming, private, private_writing
+from pic.targets.pangolin_api.client import labels, lag, naming, private, private_writing
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
@@ -152,12 +152,28 @@ def create_resource(link: SharedClient, properties: Raw) -> tuple[ResourceId, Ra
         _remove_other_visibility(link, wanted)
     try:
         if wanted.private:
-            resource_id = private_writing.create_resource(client.reader, wanted, client.sleep)
-            return resource_id, resource.build_outputs(properties)
-        number = client.create_resource(wanted)
+            number = private_writing.create_resource(client.reader, wanted, client.sleep)
+        else:
+            number = client.create_resource(wanted)
+        _attach_labels(client, number, properties)
     except UnfinishedError as error:
         raise _make_partial_error(error, properties, before={}, written={}) from error
+    if wanted.private:
+        return number, resource.build_outputs(properties)
     return number, _fetch_outputs(client, number, properties)
+
+
+def _attach_labels(client: Client, number: ResourceId, properties: Raw) -> None:
+    """Give a new resource the labels of the one that it replaces, or raise an `UnfinishedError`."""
+    ids = map(as_int, as_list(properties.get(resource.LABELS), resource.LABELS))
+    try:
+        labels.attach_labels(client.reader, number, filter(None, ids))
+    except PangolinError as error:
+        message = (
+            f"the host is published, but may lack the labels of its former resource: {error}."
+            " Attach them in the dashboard"
+        )
+        raise UnfinishedError(number, PangolinError(message, kind=error.kind)) from error
 
 
 def _remove_other_visibility(link: SharedClient, wanted: Wanted) -> None:

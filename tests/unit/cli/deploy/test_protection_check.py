@@ -420,7 +420,7 @@ def test_a_pod_gets_the_result_as_the_last_line_of_its_log(lab):
 
 
 def test_the_check_costs_the_requests_that_the_manual_names(lab):
-    assert count_requests(lab) - count_requests(lab, without=FLAG) == 3 + 2 * 2
+    assert count_requests(lab) - count_requests(lab, without=FLAG) == 4 + 2 * 2
 
 
 def test_the_history_says_that_it_lacks_the_runs_of_a_schedule(lab):

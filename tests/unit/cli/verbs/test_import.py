@@ -365,3 +365,13 @@ def test_a_large_organisation_shows_progress_on_standard_error(lab):
     assert len(json.loads(result.out)["manifests"]) == BATCH + 1
     assert says(result.err, f"{BATCH} of {BATCH + 1}")
     assert lab.imported("--quiet").err == ""
+
+
+def test_the_address_of_the_dashboard_leads_to_the_api(lab):
+    lab.resource("shop", {"ip": "192.0.2.1", "port": 80})
+    lab.server.has_api_host = False
+
+    result = lab.imported()
+
+    assert (result.code, lab.server.writes) == (0, [])
+    assert "/api/v1/integration" in result.out.partition("pic init")[2]

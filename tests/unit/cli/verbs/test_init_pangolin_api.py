@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from dev.pangolin_api import Pangolin
+from dev.pangolin_api import V1_27, Pangolin
 from dev.pangolin_api.server import ORG
 from pic.cli.setup import bind
 from pic.cli.setup.register import BINDINGS
@@ -14,6 +14,7 @@ from pic.cluster.review_access import REVIEWS_PATH
 from pic.settings.stack_file import StackFile
 from tests.support.api import Answer, Api, serving
 from tests.support.command_line import lines_with
+from tests.support.facts import mentions
 from tests.support.fakes import ENVIRONMENT, run_pic
 from tests.support.wording import says
 
@@ -225,3 +226,22 @@ def test_a_new_stack_that_has_only_its_target_gets_the_address_too(pangolin, tmp
     settings = file.read_settings()
     assert result.is_ready
     assert (settings["pangolinUrl"], settings["pangolinOrg"]) == (pangolin.url, ORG)
+
+
+@pytest.mark.parametrize("path", ["", "/api/v1", "/home/settings/resources", "/api/v1/integration"])
+def test_the_api_is_found_from_any_address_of_the_dashboard(init, pangolin, tmp_path, path):
+    pangolin.has_api_host = False
+
+    code, _ = init("--pangolin-url", pangolin.url + path)
+
+    settings = StackFile(tmp_path, "prod").read_settings()
+    assert (code, settings["pangolinUrl"]) == (0, pangolin.integration_url)
+
+
+def test_the_dashboard_of_an_older_pangolin_gets_the_steps_that_turn_the_api_on(init, pangolin):
+    pangolin.has_api_host, pangolin.version = False, V1_27
+
+    code, out = init()
+
+    assert code == 5
+    assert mentions(out, "1.29", "enable_integration_api", "3003", "pangolin-api#older-versions")

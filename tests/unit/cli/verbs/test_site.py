@@ -25,8 +25,8 @@ def site(server, tmp_path, monkeypatch, capsys):
         api.kubeconfig(tmp_path / "config")
         api.set_answers("/api/v1/", Answer({"message": "Healthy"}))
 
-        def run(*words):
-            flags = ("--endpoint", api.server, *words)
+        def run(*words, has_endpoint=True):
+            flags = ("--endpoint", api.server, *words) if has_endpoint else words
             return run_pic(capsys, "site", *flags, PANGOLIN_API_KEY=server.key)
 
         run.stored = Stored(api)
@@ -59,3 +59,22 @@ def test_all_wrong_flags_are_named_at_once(site):
     result = site("My Site", "--endpoint", "pangolin.example.com", "--namespace", "default")
 
     assert complains(result, 2, 40, "--endpoint", "default", "--pangolin-url", "--pangolin-org")
+
+
+@pytest.mark.parametrize("path", ["", "/api/v1/integration"])
+def test_the_address_of_the_dashboard_needs_no_endpoint(site, server, path):
+    server.has_api_host = False
+    flags = "--pangolin-url", server.url + path, "--pangolin-org", "home"
+
+    code, out, _ = site("edge", *flags, has_endpoint=False)
+
+    [container] = yaml.safe_load(out)["spec"]["template"]["spec"]["containers"]
+    assert code == 0
+    assert {"name": "PANGOLIN_ENDPOINT", "value": server.url} in container["env"]
+
+
+def test_an_api_on_a_host_of_its_own_needs_an_endpoint(site, server):
+    flags = "--pangolin-url", server.url, "--pangolin-org", "home"
+
+    assert complains(site("edge", *flags, has_endpoint=False), 2, "--endpoint")
+    assert server.writes == []

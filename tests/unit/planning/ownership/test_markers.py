@@ -6,14 +6,13 @@ import pytest
 
 from pic.model.host_kinds import SCHEMA_API
 from pic.model.plan import Plan
-from pic.model.published import Known
+from pic.model.published import Known, format_nice_id_prefix
 from pic.model.register import GoneBy, RecordEntry, Register, RegisterStatus, StateMemory
 from pic.model.resources import LiveRecord
 from pic.model.snapshot import Snapshot
 from pic.planning.guard import refusals as guard
 from pic.run import plan_steps, stack_config
 from pic.settings.parse import Settings, TargetName
-from pic.targets.pangolin_api.client import naming
 from tests.support import memories
 from tests.support.memories import CLUSTER, NOW, STACK_ID
 from tests.support.wording import says
@@ -119,6 +118,6 @@ def test_a_stack_is_refused_if_a_twin_has_its_marker_in_pangolin(other: str) -> 
 
     changes = plan_steps.compute_changes(stack_config.build("prod.eu", settings), snapshot, Plan())
 
-    is_same = naming.format_prefix(other, STACK_ID) == naming.format_prefix("prod.eu", STACK_ID)
+    is_same = format_nice_id_prefix(other, STACK_ID) == format_nice_id_prefix("prod.eu", STACK_ID)
     refusals = guard.list_refusals(changes, settings)
     assert [it.acknowledgeable for it in refusals] == [False] * is_same

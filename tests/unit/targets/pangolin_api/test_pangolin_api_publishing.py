@@ -8,6 +8,7 @@ import pytest
 
 from pic.core.errors import FailureClass
 from pic.model.notices import Reason, Verdict
+from pic.model.published import format_nice_id_prefix
 from pic.model.register import Register
 from pic.run.context import RunContext
 from pic.targets.pangolin_api.client import naming
@@ -183,7 +184,7 @@ def test_what_a_killed_create_left_is_taken_up(publisher: Publisher) -> None:
 def test_a_second_resource_of_a_host_is_deleted(publisher: Publisher) -> None:
     publisher.deploy()
     first = publisher.server.store.resources[publisher.id_of()]
-    nice = f"{naming.format_prefix('prod', STACK_ID)}another"
+    nice = f"{format_nice_id_prefix('prod', STACK_ID)}another"
     publisher.server.store.resource(
         "home", name=HOST, niceId=nice, fullDomain=HOST, domainId=first["domainId"]
     )

@@ -8,12 +8,12 @@ import pytest
 
 from dev.pangolin_api import Fault, Pangolin
 from pic.core.errors import FailureClass, PicError
+from pic.model.api_urls import normalise_api_url
 from pic.targets.pangolin_api.client.connection import (
     KEY,
     ApiResponse,
     Connection,
     PangolinTimeouts,
-    normalise_url,
     open_connection,
     read_api_key,
 )
@@ -45,7 +45,7 @@ def test_a_key_from_a_file_may_end_with_a_line_break() -> None:
 
 @pytest.mark.parametrize("end", ["", "/", "/v1", "/v1/"])
 def test_the_version_of_a_copied_url_is_removed(end: str) -> None:
-    assert normalise_url(f"https://api.example.com{end}") == "https://api.example.com"
+    assert normalise_api_url(f"https://api.example.com{end}") == "https://api.example.com"
 
 
 def test_no_text_of_a_connection_has_the_key() -> None:

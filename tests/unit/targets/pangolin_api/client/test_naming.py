@@ -4,11 +4,10 @@ import re
 
 import pytest
 
-from pic.model.published import PublicBackend, PublicResource
+from pic.model.published import PublicBackend, PublicResource, format_nice_id_prefix
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client.naming import (
     format_nice_id,
-    format_prefix,
     is_ours,
     is_unfinished,
 )
@@ -30,7 +29,7 @@ def listed(nice: str, name: str = HOST, targets: tuple[PublicBackend, ...] = ())
     ],
 )
 def test_the_prefix_is_legal_in_pangolin(stack: str, stack_id: str, start: str) -> None:
-    assert format_prefix(stack, stack_id) == start
+    assert format_nice_id_prefix(stack, stack_id) == start
     assert re.fullmatch(r"[a-zA-Z0-9-]{1,255}", format_nice_id(stack, stack_id, HOST))
 
 

@@ -131,7 +131,11 @@ def test_a_server_that_is_too_old_is_told_apart_from_a_wrong_address() -> None:
     with Pangolin(version=V1_16) as server:
         with fails(FailureClass.INVALID, "1.17"):
             client_of(server)
-        assert [str(entry) for entry in server.log] == ["GET /openapi.json", "GET /"]
+        assert [str(entry) for entry in server.log] == [
+            "GET /openapi.json",
+            "GET /",
+            "GET /api/v1/",
+        ]
 
 
 def test_a_server_without_the_document_is_no_integration_api() -> None:
