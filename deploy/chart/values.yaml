@@ -46,7 +46,7 @@ site:
 newt:
   image:
     repository: fosrl/newt
-    tag: 1.16.0
+    tag: 1.23.0
     digest: ""
     # As image.pullPolicy.
     pullPolicy: ""

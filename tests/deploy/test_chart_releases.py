@@ -42,4 +42,5 @@ def test_old_defaults_get_no_warning_but_that_of_the_old_newt(old):
     _, running = try_install({**old["defaults"], **old["examples"]["install"]["values"]})
 
     assert "WARNING" not in unused
-    assert ("WARNING: newt" in running) == (old["defaults"]["newt"]["image"]["tag"] == "1.15.0")
+    is_faulty = old["defaults"]["newt"]["image"]["tag"] in ("1.15.0", "1.16.0")
+    assert ("WARNING: newt" in running) == is_faulty

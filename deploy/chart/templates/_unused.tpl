@@ -16,7 +16,7 @@ keeps. A released chart has accepted these values everywhere, so they get a warn
   needs: pangolin.url and site.create
   released:
     newt.image.repository: [fosrl/newt]
-    newt.image.tag: [1.16.0, 1.15.0]
+    newt.image.tag: [1.23.0, 1.16.0, 1.15.0]
     newt.image.digest: [""]
     newt.env: [{}]
     newt.resources:

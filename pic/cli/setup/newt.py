@@ -3,7 +3,7 @@
 from pic.cluster import newt_secrets
 from pic.core.json_values import Raw
 
-IMAGE = "fosrl/newt:1.16.0"
+IMAGE = "fosrl/newt:1.23.0"
 _USER = 65534
 _FOLDER = "/var/run/newt"
 _HEALTH_FILE = f"{_FOLDER}/healthy"
