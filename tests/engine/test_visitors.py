@@ -163,13 +163,15 @@ def test_each_visitor_finds_what_ingresses_and_routes_ask_for(site: Site) -> Non
         site.ingress(word, {})
     site.ingress("public", {"sso": "true", **rules("deny country XX")})
     site.ingress("sticky", {"block-access": "true", "sso-roles": "No such role"})
-    site.up()
+    assert "InvalidAnnotation" in site.up(code=6).err
 
     opened = ("header", "login", "roles", "mail", "blocked", "only", "checked")
     site.finds(
         {("removed", "/"): NO_ROUTE, ("public", "/"): LOGIN, ("sticky", "/"): REFUSED}
         | {(word, "/"): "a /" for word in opened}
     )
+    site.ingress("public", {"sso": "true"})
+    site.up()
     assert site.stage.pic("drift", "--expect-no-changes").code == 0
 
 
@@ -218,9 +220,9 @@ def test_the_root_switches_beside_a_stale_path_and_a_hidden_one_stays_closed(sit
     site.finds({("paths", "/"): "a /", ("paths", "/old"): "b /old", ("paths", "/internal"): "502"})
 
     site.ingress("paths", {}, (("/", "Prefix", "c"), ("/old", "Prefix", "gone"), hidden))
-    site.up()
+    assert "StalePath" in site.up(code=6).err
 
     site.finds(
         {("paths", "/"): "c /", ("paths", "/old"): "b /old", ("paths", "/internal/x"): "502"}
     )
-    assert site.up().is_idle
+    assert not site.up(code=6).changed

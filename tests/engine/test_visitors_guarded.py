@@ -28,7 +28,7 @@ from tests.support.waiting import until
 
 pytestmark = needs_proxy
 
-HELD = 8
+FINDING, HELD = 6, 8
 BLOCK = {"block-access": "true"}
 EVERYONE = {"rules": "- allow path /*"}
 LOCK = {"password-secret-ref": "lock"}
@@ -69,6 +69,7 @@ def test_a_host_that_was_renamed_by_hand_moves_back(site):
 
     gets(site, shop=LOGIN, store=NO_ROUTE)
     assert [it["resourceId"] for it in resources(site)] == [row["resourceId"]]
+    assert not site.up().changed
     assert site.stage.pic("up").is_idle
 
 
@@ -116,6 +117,7 @@ def test_the_next_run_restores_a_block_rules_and_a_password(site):
     assert [site.host(it) in shown for it in ("closed", "listed")] == [True, True]
     pic(site, 0, "up")
     gets(site, closed=REFUSED, listed=REFUSED)
+    assert not site.up().changed
     assert site.stage.pic("up").is_idle
 
 
@@ -178,12 +180,13 @@ def test_what_would_bypass_a_whitelist_from_the_dashboard_is_held(site):
     site.ingress("role", {"sso-roles": "Devs"})
     run = site.stage.pic("up")
     held = {it["host"] for it in run.report["held"]}
-    assert (run.code, held) == (HELD, set(map(site.host, words))), run
+    # The whitelist admits an address that the Ingress with the role does not name.
+    assert (run.code, held) == (FINDING, set(map(site.host, words))), run
     catch_up(site)
     gets(site, **dict.fromkeys(words, LOGIN))
     roles = site.api("GET", f"/resource/{site.id_of('role')}/roles")["roles"]
     assert "Devs" not in [it["name"] for it in roles]
-    site.up()
+    site.up(code=FINDING)
     gets(site, during="a /", after="a /", role=LOGIN)
 
 

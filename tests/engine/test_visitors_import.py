@@ -18,7 +18,7 @@ import pytest
 from dev.controlplane import ControlPlane
 from dev.gateway_api import objects
 from dev.harness.workspace import Workspace
-from dev.pangolin_api.real import Real
+from dev.pangolin_api.real import CA, Real
 from pic.model.reasons import Reason
 from tests.engine import home_lab
 from tests.engine.home_lab import ADDRESSES, LOAD_BALANCERS, NODE, Object
@@ -148,6 +148,8 @@ def shell(tools, server, cluster, tmp_path) -> Iterator[Callable[[str], str]]:
         "PANGOLIN_API_KEY": server.key,
         "KUBECACHEDIR": str(tmp_path / "kubectl"),
     }
+    if authority := os.environ.get(CA):
+        variables["SSL_CERT_FILE"] = authority
     project = Workspace(folder, tools, cluster.kubeconfig, variables)
     without_pulumi = ("env", "-uPULUMI_BACKEND_URL", "-uPULUMI_CONFIG_PASSPHRASE")
     yield lambda script: project.run(*without_pulumi, "bash", "-ec", script).stdout

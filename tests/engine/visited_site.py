@@ -74,13 +74,12 @@ class Site:
         path = f"{GATEWAY_API}/namespaces/{self.stage.name}/{kind}/{name}?fieldManager=test"
         self.stage.cluster.api.request("PATCH", path, json.dumps(body), APPLY)
 
-    def up(self) -> PicRun:
-        """Deploy, and acknowledge at once what is held."""
+    def up(self, code: int = 0) -> PicRun:
+        """Deploy, acknowledge at once what is held, and expect an exit code."""
         run = self.stage.pic("up")
-        if run.code == 8:
-            digest = re.findall(r"--acknowledge ([0-9a-f]+)", run.out + run.err)[-1]
-            run = self.stage.pic("up", "--acknowledge", digest)
-        assert run.code == 0, run
+        if digests := re.findall(r"--acknowledge ([0-9a-f]+)", run.out):
+            run = self.stage.pic("up", "--acknowledge", digests[-1])
+        assert run.code == code, run
         return run
 
     def finds(self, expected: Mapping[tuple[str, str], str]) -> None:

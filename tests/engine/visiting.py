@@ -10,7 +10,7 @@ import ssl
 import subprocess
 from collections.abc import Iterator, Mapping
 from contextlib import closing, contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from threading import Event, Thread
@@ -135,6 +135,7 @@ class Proxy:
     address: tuple[str, int]
     context: ssl.SSLContext
     patience: float = 10
+    source: str = ""
 
     @classmethod
     def of(cls, environment: Mapping[str, str] = os.environ, name: str = PROXY) -> Proxy:
@@ -146,7 +147,7 @@ class Proxy:
 
     def connect(self, host: str) -> http.client.HTTPConnection:
         def through_proxy(*_: object) -> socket.socket:
-            return socket.create_connection(self.address, timeout=self.patience)
+            return socket.create_connection(self.address, self.patience, (self.source, 0))
 
         connection = http.client.HTTPSConnection(host, context=self.context)
         connection._create_connection = through_proxy  # type: ignore[attr-defined]  # noqa: SLF001
@@ -192,8 +193,10 @@ class Proxy:
 
         def visit() -> None:
             while not done.wait(pause):
+                # Pangolin 1.29 sends one address to the login 60 times, and then refuses it.
+                visitor = replace(self, source=f"127.0.2.{len(answers) % 250 + 1}")
                 try:
-                    answers.append(self.visit(host))
+                    answers.append(visitor.visit(host))
                 except OSError as error:
                     answers.append(type(error).__name__)
 
