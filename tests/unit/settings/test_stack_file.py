@@ -223,7 +223,7 @@ def test_the_example_holds_settings_that_exist() -> None:
         stack_id="0000000000000000",
         register_namespace="pic",
         targets=(TargetName.PANGOLIN_API,),
-        pangolin_url="https://api.example.com",
+        pangolin_url="https://pangolin.example.com/api/v1/integration",
         pangolin_org="home",
         foreign_protection=ForeignProtection.HOLD,
     )
