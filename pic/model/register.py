@@ -343,9 +343,14 @@ class HostEntry(HostOrPort):
         """Return a copy with other roles or other users."""
         names = tuple(id_by_name)
         ids = tuple(id_by_name.values()) if any(id_by_name.values()) else ()
+        # A copy is dear, and in nearly every run the members are the same as before.
         if part is Part.USERS:
+            if (names, ids) == (self.access.users, self.user_ids):
+                return self
             return replace(self, access=replace(self.access, users=names), user_ids=ids)
         role_ids = tuple(int(role_id or 0) for role_id in ids)
+        if (names, role_ids) == (self.access.roles, self.role_ids):
+            return self
         return replace(self, access=replace(self.access, roles=names), role_ids=role_ids)
 
     def with_access(self, access: Access) -> HostEntry:

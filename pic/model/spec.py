@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.access_control.policy import AccessPolicy, make_declared_policy
@@ -69,7 +70,7 @@ class HttpConfig:
     domain_id: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Spec:
     """The fields of `spec` that pic writes; None is an absent field.
 
@@ -95,7 +96,7 @@ class Spec:
         """The backends without those of closed paths."""
         return tuple(backend for backend in self.targets if not backend.is_closed)
 
-    @property
+    @cached_property
     def policy(self) -> AccessPolicy:
         """Who gets into the host according to this spec alone."""
         sso = bool(self.http.sso)

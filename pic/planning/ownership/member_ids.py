@@ -77,6 +77,8 @@ class MemberIndex:
                     ids |= {name: stored[name] for name in old.unproven_roles if name in ids}
                 entry = entry.with_members(part, ids)
         former_names = select_deployed(entry.former_names, entry.access, entry.cut_lists)
+        if former_names == entry.former_names:
+            return entry
         return replace(entry, former_names=former_names)
 
     def _follow_list(self, entry: HostEntry, part: Part) -> HostEntry:
@@ -107,9 +109,12 @@ class MemberIndex:
                 former_names[part, (name,), present] = FormerName(part, (name,), present, member_id)
         if ids or replaced:
             entry = entry.with_members(part, dict(sorted(ids.items())))
+        formers = tuple(sorted(former_names.values()))
+        if (formers, stored_access) == (entry.former_names, entry.stored_access) and not unproven:
+            return entry
         return replace(
             entry,
-            former_names=tuple(sorted(former_names.values())),
+            former_names=formers,
             stored_access=stored_access,
             unproven_roles=(*entry.unproven_roles, *unproven),
         )
