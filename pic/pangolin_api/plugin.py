@@ -9,14 +9,14 @@ if __name__ == "__main__":
     gc.disable()
 
 from pic.backend import processes
-from pic.core import pod_wording, wording
+from pic.core import lazy_imports, pod_wording, wording
 from pic.engine.drive import selection
-from pic.pangolin_api.secrets import Secrets
 from pic.targets.base import serving
 from pic.targets.pangolin_api.client.client import ApiServer, Client, connect
 from pic.targets.pangolin_api.client.model import CredentialValue
 from pic.targets.pangolin_api.provider.operations import ReadSecret
 from pic.targets.pangolin_api.provider.provider import Connect, OpenSecrets, PangolinProvider
+lazy from pic.pangolin_api.secrets import Secrets
 
 
 def make_connector(environment: Mapping[str, str]) -> Connect:
@@ -32,7 +32,10 @@ def make_secrets_opener(environment: Mapping[str, str]) -> OpenSecrets:
     """Return a function that leads to the Secrets of a cluster."""
 
     def open_secrets(kubeconfig: str, context: str) -> ReadSecret:
+        # The cluster's code doubles the time to start, so only a stack with Secrets loads it. The
+        # engine asks for this when it configures the provider, right after the start.
         secrets = Secrets(kubeconfig, context, environment)
+        lazy_imports.resolve_names(serving.UNUSED)
 
         def read_credential(credential: str, stamp: str) -> CredentialValue:
             login = secrets(credential, stamp)

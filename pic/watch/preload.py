@@ -31,6 +31,15 @@ UNUSED = frozenset(
         "pic.targets.pihole.target.setup",
     }
 )
+# Few stacks have a regular expression, and RE2 takes 3 MB. It is no part of a release of pic.
+ON_DEMAND = frozenset(
+    {
+        "pic.model.expressions.re2",
+        "pic.planning.hosts.proxies.traefik_rules.re2",
+        "pic.planning.sources.paths.re2",
+        "pic.planning.sources.rewrite_doubts.re2",
+    }
+)
 
 
 def load_code(settings: Settings, environment: Mapping[str, str]) -> None:
@@ -49,7 +58,7 @@ def load_code(settings: Settings, environment: Mapping[str, str]) -> None:
     for name in names:
         registry.load_target(name)
     if not _is_in_read_only_pod(environment):
-        lazy_imports.resolve_names(UNUSED)
+        lazy_imports.resolve_names(UNUSED | ON_DEMAND)
     memory.drop_annotations()
     # This reads a file of the installation, once.
     kubernetes.read_plugin_version()

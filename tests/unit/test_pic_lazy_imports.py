@@ -56,7 +56,7 @@ def test_the_names_that_a_process_may_leave_are_lazy_ones():
         for name, _ in list_lazy_names(tree)
     }
 
-    assert {*preload.UNUSED, *serving.UNUSED} <= lazy
+    assert {*preload.UNUSED, *preload.ON_DEMAND, *serving.UNUSED} <= lazy
 
 
 @pytest.mark.slow
@@ -69,7 +69,7 @@ from pic.settings.targets import TargetName
 from pic.watch import preload
 preload.load_code(Settings(targets=(TargetName({target!r}),)), {{}})"""
 
-    assert set() < list_pending_names(code) <= preload.UNUSED
+    assert set() < list_pending_names(code) <= preload.UNUSED | preload.ON_DEMAND
 
 
 @pytest.mark.slow
@@ -81,6 +81,13 @@ def test_a_provider_leaves_only_what_it_never_uses(package, argument):
 from pic.{package} import plugin
 plugin.serving.run_servicer = lambda *_: None
 plugin.main({argument})"""
+
+    assert list_pending_names(code) <= {*serving.UNUSED, "pic.pangolin_api.plugin.Secrets"}
+
+
+@pytest.mark.slow
+def test_a_provider_that_reads_secrets_loads_their_code_when_it_is_configured():
+    code = "from pic.pangolin_api import plugin; plugin.make_secrets_opener({})('', '')"
 
     assert list_pending_names(code) <= set(serving.UNUSED)
 
