@@ -16,8 +16,7 @@ options = parser.parse_args()
 
 stack = automation.create_or_select_stack(options.stack, work_dir=".")
 stack.preview(on_output=print)
-# With run_program, pic checks the cluster before Pulumi refreshes the state from it.
-held = stack.up(run_program=True, on_output=print).outputs["held"].value
+held = stack.up(on_output=print).outputs["held"].value
 
 change = next((change for change in held if change["host"] == options.approve), None)
 if change:

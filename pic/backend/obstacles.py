@@ -34,6 +34,7 @@ OUTPUTS = frozenset(
         "resources",
         "targetedSince",
         "told",
+        "warning",
     }
 )
 MOST_NAMED = 20

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 
 from pic.cluster.listing import Transport
 from pic.core import wording
@@ -28,7 +29,7 @@ from pic.targets import registry as targets
 from pic.targets.base.interface import Declaration
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class RunContext:
     """The snapshot, the plan and the changes of a run, before it declares anything.
 
@@ -42,7 +43,7 @@ class RunContext:
         detail_reader: Reads more about single hosts than Pangolin's list of resources shows.
         last_outputs: The stack outputs of the last deployment. Only a final plan has them.
         log: The decisions of the plan.
-        repairs: The count of repairs of each host that the engine would not update without it.
+        unlabelled_buckets: The digits of the register's ConfigMaps that have lost their labels.
     """
 
     config: StackConfig
@@ -56,10 +57,10 @@ class RunContext:
     detail_reader: DetailReader = readers.NO_DETAIL_READER
     last_outputs: Mapping[str, object] = frozendict()
     log: DecisionLog = field(default_factory=DecisionLog, compare=False, repr=False)
-    repairs: Mapping[str, str] = frozendict()
     kept_register: Sequence[Declaration] = ()
+    unlabelled_buckets: frozenset[str] = frozenset()
 
-    @property
+    @cached_property
     def memory(self) -> Memory:
         """The memory of earlier runs, from the register and the state in the snapshot."""
         return plan_steps.build_memory(self.config, self.snapshot)

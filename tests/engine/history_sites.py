@@ -143,9 +143,9 @@ class PicUp:
 
 
 class PulumiUp(PicUp):
-    """Deploys with a plain `pulumi up`, which always refreshes."""
+    """Deploys with a plain `pulumi up`, and with a refresh in place of `--full`."""
 
-    FLAGS = FULL = ("--run-program",)
+    FLAGS, FULL = (), ("--refresh", "--run-program")
     # A run that deletes leaves its findings to the next one.
     reports_findings = False
 

@@ -140,11 +140,14 @@ def test_a_new_stack_takes_over_the_objects_of_an_earlier_one(stage: Stage) -> N
 
     answer = up(stage, stack)
     taken = stage.objects()
-    late = stage.up()
+    plain = stage.up()
+    late = stage.up(PULUMI_OPTION_REFRESH="true")
 
     www, key = stage.host("www"), f"{stage.name}/{before[0]['metadata']['name']}"
     assert answer == succeeded(("create", "cluster"), ("import", www), ("update", www))
     assert [_without_volatile(live) for live in taken] == labelled(before, stack)
+    assert (plain.code, plain.steps) == (0, ())
+    # After a refresh, to keep the object in the state would give it the old labels again.
     assert (late.code, late.steps, late.remarks) == (1, (), ())
     refused = '"pic:before-delete"', key, "pulumi state delete"
     assert mention_each(late.complaints, refused, ["update failed"])

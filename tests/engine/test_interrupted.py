@@ -94,9 +94,9 @@ def test_a_rejected_key_is_explained_once_and_gets_no_other_advice(public):
         assert ("--continue-on-error" in diagnostics, "Traceback" in diagnostics) == (False, False)
         return done.returncode, diagnostics
 
-    for flags in ((), ("--run-program",)):
+    for flags in ((), ("--refresh",), ("--refresh", "--run-program")):
         code, diagnostics = run_with_wrong_key("up", "--yes", *flags)
         assert (code != 0, diagnostics.count(REJECTED)) == (True, 1), diagnostics
     # A preview without a refresh needs no key.
-    code, diagnostics = run_with_wrong_key("preview", "--refresh=false")
+    code, diagnostics = run_with_wrong_key("preview")
     assert (code, mentions(diagnostics, "warning", REJECTED)) == (0, True), diagnostics

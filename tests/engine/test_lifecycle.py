@@ -14,6 +14,8 @@ from tests.engine.managed_fields import MANAGED_FIELDS
 from tests.engine.stage import Object, Stage
 from tests.support.facts import mention_each
 
+REPLACEMENT = ("delete-replaced", "replace", "create-replacement")
+
 
 def test_an_ingress_becomes_an_object_and_the_state_fits_any_kubeconfig(
     stage: Stage, tmp_path: Path
@@ -137,11 +139,12 @@ def test_a_run_follows_each_change_of_an_ingress_and_undoes_each_change_of_an_ob
     answer = stage.up()
 
     assert replace(answer, remarks=(), warnings=()) == succeeded(
-        ("create", stage.host("deleted")),
+        *((step, stage.host("deleted")) for step in REPLACEMENT),
         ("delete", stage.host("dropped")),
         ("update", stage.host("edited")),
+        ("delete", stage.host("gone")),
         ("update", stage.host("path")),
-        ("create", stage.host("recreated")),
+        *((step, stage.host("recreated")) for step in REPLACEMENT),
         ("update", stage.host("shared")),
         ("update", stage.host("stripped")),
     )

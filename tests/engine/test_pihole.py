@@ -206,7 +206,8 @@ def test_a_refresh_that_reaches_pihole_writes_nothing_that_pic_has_not_read(regi
     lines = pihole.lines
     pihole.inject(Fault("answer", method="GET", path="/api/config", status=400))
 
-    answer = stage.pulumi("up", "--yes", "--skip-preview", "--run-program", "--continue-on-error")
+    flags = "--refresh", "--run-program", "--continue-on-error"
+    answer = stage.pulumi("up", "--yes", "--skip-preview", *flags)
 
     assert (answer.code != 0, pihole.lines) == (True, lines), answer
     assert "not written, because this run could not read pihole" in answer.printed

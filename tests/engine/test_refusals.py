@@ -7,8 +7,6 @@ import pytest
 
 from dev.controlplane import ControlPlane
 from pic.cluster.listing import INSTALL_HINT
-from pic.model.names import make_register_name
-from pic.model.register import choose_bucket
 from tests.engine.answers import Answer, succeeded
 from tests.engine.stage import Cluster, Stage
 from tests.support.admin_api import api_of
@@ -46,17 +44,16 @@ def test_runs_against_another_cluster_are_refused_and_the_next_one_recovers(
     www, before, other = stage.host("www"), stage.objects(), str(other_plane.kubeconfig)
     facts = Cluster(api_of(other_plane)).id, stage.cluster.id, "pic:clusterId", "KUBECONFIG"
 
-    message = refusal(stage.up(KUBECONFIG=other, PULUMI_RUN_PROGRAM="true"))
+    message = refusal(stage.up(KUBECONFIG=other))
     assert mentions(message, *facts)
     assert stage.remembered == [www]
 
-    # A destroy refreshes before it runs the program, whatever PULUMI_RUN_PROGRAM says.
-    destroy = ("destroy", "--yes", "--skip-preview", "--run-program", "--refresh=false")
+    destroy = ("destroy", "--yes", "--skip-preview", "--run-program")
     assert refusal(stage.pulumi(*destroy, PIC_RELEASE="1", KUBECONFIG=other)) == message
     assert stage.remembered == [www]
 
     # The engine refreshes first. It finds nothing in the other cluster and empties the state.
-    assert refusal(stage.up(KUBECONFIG=other)) == message
+    assert refusal(stage.up(KUBECONFIG=other, PULUMI_OPTION_REFRESH="true")) == message
     assert stage.remembered == []
 
     assert stage.up() == succeeded(("import", www), ("update", www))
@@ -71,15 +68,8 @@ def test_a_run_without_permissions_without_an_api_server_or_without_the_crd_fail
     stage.up()
     before = (stage.objects(), stage.remembered)
 
-    # The engine refreshes before the program runs, so the plugin reports the first two.
     forbidden = stage.up(KUBECONFIG=str(stage.plane.kubeconfig_for("nobody")))
-    name = stage.object("www")["metadata"]["name"]
-    assert (forbidden.code, forbidden.steps) == (1, ())
-    assert sorted(text.partition(': User "nobody"')[0] for text in forbidden.complaints) == [
-        f'configmaps "{make_register_name(stage.name, choose_bucket(www))}" is forbidden',
-        f'pangolinresources.tunnel.pangolin.io "{name}" is forbidden',
-        "update failed",
-    ]
+    assert mentions(refusal(forbidden), 'User "nobody"', "is forbidden")
     assert (stage.objects(), stage.remembered) == before
 
     with socket.socket() as deaf:
@@ -89,8 +79,7 @@ def test_a_run_without_permissions_without_an_api_server_or_without_the_crd_fail
             stage.plane.kubeconfig.read_text().replace(stage.plane.server, server)
         )
         unreachable = stage.up(KUBECONFIG=str(kubeconfig))
-    assert (unreachable.code, unreachable.steps) == (1, ())
-    assert "due to unreachable cluster" in unreachable.complaints[0]
+    assert mentions(refusal(unreachable), server)
     assert (stage.objects(), stage.remembered) == before
 
     stage.plane.kubectl("delete", "crd", "pangolinresources.tunnel.pangolin.io")
@@ -102,4 +91,4 @@ def test_a_run_without_permissions_without_an_api_server_or_without_the_crd_fail
     assert mentions(refusal(without_crd), "PangolinResource", INSTALL_HINT)
 
     again = stage.up()
-    assert (again.code, again.steps) == (0, (("create", www),))
+    assert (again.code, again.hosts("replace")) == (0, {www})

@@ -10,7 +10,7 @@ from tests.engine.published import SITE, PublicStage
 from tests.engine.stage import open_stage
 
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
-RUN_PROGRAM = {"PULUMI_RUN_PROGRAM": "true"}
+REFRESH = {"PULUMI_OPTION_REFRESH": "true", "PULUMI_RUN_PROGRAM": "true"}
 
 
 @pytest.fixture
@@ -58,7 +58,7 @@ def test_a_failed_write_after_the_deletion_of_the_register(public, proxy, way):
         return Answer(403, {}) if is_write and "/configmaps" in request.path else None
 
     proxy.rule = refuse_writes
-    run = public.stage.pic("up") if way == "pic up" else public.stage.up(**RUN_PROGRAM)
+    run = public.stage.pic("up") if way == "pic up" else public.stage.up(**REFRESH)
     proxy.rule = forward
 
     assert run.code != 0
@@ -66,8 +66,8 @@ def test_a_failed_write_after_the_deletion_of_the_register(public, proxy, way):
 
 
 @pytest.mark.weekly
-def test_a_pulumi_up_without_a_preview_in_another_cluster(public, other_plane):
-    elsewhere = {"KUBECONFIG": str(other_plane.kubeconfig), "PULUMI_RUN_PROGRAM": "false"}
+def test_a_refreshing_pulumi_up_without_a_preview_in_another_cluster(public, other_plane):
+    elsewhere = {"KUBECONFIG": str(other_plane.kubeconfig), "PULUMI_OPTION_REFRESH": "true"}
 
     assert public.stage.pulumi("up", "--yes", "--skip-preview", **elsewhere).code != 0
     public.lose_register()

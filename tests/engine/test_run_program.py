@@ -1,4 +1,4 @@
-"""With PULUMI_RUN_PROGRAM, the engine refreshes during the program, and not before it."""
+"""The engine may refresh before the program, during it with PULUMI_RUN_PROGRAM, or not at all."""
 
 import pytest
 
@@ -13,7 +13,7 @@ LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
 
 
 @pytest.mark.weekly
-def test_dashboard_edits_are_repaired_or_held_alike_with_and_without_the_variable(plane, tools):
+def test_dashboard_edits_are_repaired_or_held_alike_with_and_without_a_refresh(plane, tools):
     with Pangolin() as pangolin, PiHole() as pihole, public_stage(plane, tools, pangolin) as public:
         stage = public.stage
         stage.settings(targets=["pangolin-api", "pihole"], piholeUrl=pihole.url, piholeTargetIp=IP)
@@ -23,11 +23,12 @@ def test_dashboard_edits_are_repaired_or_held_alike_with_and_without_the_variabl
         wiki, shop, lines = stage.host("wiki"), stage.host("shop"), pihole.lines
         pangolin.ask("POST", f"/resource/{public.resources[shop][0]}", {"sso": True})
 
-        for run_program in ("true", "false"):
+        for flags in ((), (), ("--refresh", "--run-program"), ("--refresh",)):
             pangolin.ask("POST", f"/resource/{public.resources[wiki][0]}", {"sso": False})
             pihole.lines = [line.replace(IP, OTHER_IP) for line in lines]
 
-            answer = stage.up(PIHOLE_PASSWORD=pihole.password, PULUMI_RUN_PROGRAM=run_program)
+            words = "up", "--yes", "--skip-preview", *flags
+            answer = stage.pulumi(*words, PIHOLE_PASSWORD=pihole.password)
 
             # The held login enters the state once, by an update that writes nothing.
             steps = [step for step in answer.steps if step != ("update", shop)]

@@ -87,7 +87,7 @@ def test_the_next_run_finishes_it(scene: Scene) -> None:
     run = scene.stage.pic("up")
 
     assert (run.code, scene.made.entrance()) == (0, before), run
-    assert scene.made.row().name == HOST
+    assert scene.made.row().name == "Wiki", "it keeps the name from the dashboard"
 
 
 @pytest.mark.weekly

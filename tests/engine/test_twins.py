@@ -105,5 +105,5 @@ def test_a_record_that_pulumi_leaves_after_a_lost_state_goes_with_pic_up(
     stage.lose_state()
     asks_for(registry, "a")
 
-    assert (stage.up().code, names(registry)) == (0, ["a", "b"])
+    assert (stage.up().code, names(registry)) == (1, ["a", "b"])
     assert (stage.pic("up").code, names(registry)) == (0, ["a"])

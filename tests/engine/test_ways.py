@@ -103,18 +103,6 @@ def test_a_block_and_a_host_name_from_the_dashboard_are_repaired_without_a_refre
 
 
 @pytest.mark.parametrize("way", ["plain"], indirect=True)
-def test_a_run_without_a_refresh_says_that_it_creates_no_deleted_host(way):
-    way.ask("www")
-    way.up()
-    Caller(way.pangolin)("DELETE", f"/resource/{way.row('www')['resourceId']}")
-
-    run = way.up("--refresh=false")
-
-    [warning] = (warning for warning in run.warnings if "--refresh=false" in warning)
-    assert (way.stage.host("www") in warning, way.reach("www")) == (True, "nothing")
-
-
-@pytest.mark.parametrize("way", ["plain"], indirect=True)
 def test_a_withheld_list_stops_no_other_host_and_fails_what_it_leaves_open(way):
     way.ask("inside", PRIVATE)
     way.ask("www")

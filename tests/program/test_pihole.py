@@ -260,22 +260,15 @@ def test_a_release_is_refused_only_if_a_stack_with_the_same_id_shares_a_record(a
 
 
 @pytest.mark.slow
-def test_a_rejected_password_ends_a_run_only_if_its_refresh_would_fail_at_a_record(
-    api, up, state_engine, tmp_path, monkeypatch
-):
+def test_a_rejected_password_stops_no_host(api, up, state_engine, monkeypatch):
     serve_ingress(api, A)
-    monkeypatch.chdir(tmp_path)
-    (tmp_path / "Pulumi.yaml").write_text("name: pic\noptions: {refresh: always}\n")
-    wrong = {"PIHOLE_PASSWORD": "wrong"}
-    assert A in up(**wrong).names
-
     records = {f"{A}/A": StateRecord(f"urn:pulumi:prod::pic::{RECORD_TYPE}::{A}/A", A, IP)}
     monkeypatch.setattr(state_engine, "find_state", lambda: StackState(records=records))
-    registered = up(**wrong)
 
-    assert registered.order == []
+    registered = up(PIHOLE_PASSWORD="wrong")  # noqa: S106
+
+    assert A in registered.names
     assert says(registered.error, "PIHOLE_PASSWORD")
-    assert A in up(**wrong, PULUMI_OPTION_REFRESH="false").names
 
 
 @pytest.mark.slow

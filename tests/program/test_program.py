@@ -15,7 +15,7 @@ from pic.core.version import installed_version
 from pic.engine import program
 from pic.engine.outcome.events import UNREGISTERED
 from pic.model.ingress import Owner
-from pic.model.names import STACK_LABEL
+from pic.model.names import REPAIRS_ANNOTATION, STACK_LABEL
 from pic.model.plan import Plan
 from pic.model.resources import Resource
 from pic.model.spec import Spec
@@ -344,18 +344,21 @@ def test_a_preview_and_a_real_run_register_the_same_resources(api: Api, run: Run
     assert run(preview=True).resources == run().resources
 
 
-def test_a_run_without_a_refresh_names_the_deleted_host_that_it_will_not_create(
-    api, run, state_engine, monkeypatch
+@pytest.mark.parametrize("is_readable", [True, False])
+def test_a_deleted_object_is_replaced_even_if_the_state_cannot_be_read(
+    api, run, state_engine, monkeypatch, is_readable
 ):
-    fill_cluster(api, [ingress("web", A, B)])
-    monkeypatch.setattr(state_engine, "find_state", lambda: make_state(wanted(A)))
+    fill_cluster(api, [ingress("web", A)])
+    state = make_state(wanted(A))
+    last = {"inputs": {"metadata": {"namespace": "prod", "name": NAME_A}}}
+    state = replace(state, entries={(TYPE, A): last}) if is_readable else None
+    monkeypatch.setattr(state_engine, "find_state", lambda: state)
 
-    refreshed, skipped = run(), run(PULUMI_OPTION_REFRESH="false")
+    registered = run()
 
-    assert (refreshed.error, skipped.error) == (None, None)
-    added = [text for level, text in skipped.log if (level, text) not in refreshed.log]
-    assert says(added, A, "--refresh=false")
-    assert B not in added[0]
+    (host,) = (it for it in registered.resources if it["name"] == A)
+    assert (registered.error, host["replaceOnChanges"]) == (None, ["*"])
+    assert host["object"]["metadata"]["annotations"][REPAIRS_ANNOTATION]
 
 
 # Release, and the digest.

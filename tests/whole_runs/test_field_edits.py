@@ -18,6 +18,7 @@ from tests.support.rebuilding import new_lab
 
 # pic's notes to its provider, which Pangolin never sees.
 NOTES = {"object", "repairs", "unread", "keepsLocks", "endsBlock", "endsBarrier", "wasPrivate"}
+NOTES |= {"lost"}
 # Only a create attaches labels, and they are the dashboard's from then on.
 NOTES |= {"labelIds"}
 # The dashboard can change the first two only with the host, and the third not at all. An edit of

@@ -61,7 +61,7 @@ spec:
       type: Secret
       secret: {{ pick $source "name" "key" | toJson }}
     {{- end }}
-    # The guards run before the engine refreshes its state: see docs/pulumi-up.md.
+    # The guards run before a destroy or a refresh: see docs/pulumi-up.md.
     PULUMI_RUN_PROGRAM:
       type: Literal
       literal: {value: "true"}
@@ -73,7 +73,7 @@ spec:
   resyncFrequencySeconds: 300
   # Only for the operator 2.7, which retries without end and would wait up to a day.
   retryMaxBackoffDurationSeconds: 900
-  # Pulumi.yaml already asks for the refresh.
+  # pic's plan finds and repairs what others have changed.
   refresh: false
   runProgram: true
   # Deleting this object must not take hosts off the internet. `pic destroy` does that, guarded.

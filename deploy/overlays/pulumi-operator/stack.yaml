@@ -13,7 +13,7 @@ spec:
   stack: prod
   backend: s3://my-states/team?region=eu-central-1
   envRefs:
-    # The guards run before the engine refreshes its state: see docs/pulumi-up.md.
+    # The guards run before a destroy or a refresh: see docs/pulumi-up.md.
     PULUMI_RUN_PROGRAM:
       type: Literal
       literal: {value: "true"}
@@ -25,7 +25,7 @@ spec:
   resyncFrequencySeconds: 300
   # Only for the operator 2.7, which retries without end and would wait up to a day.
   retryMaxBackoffDurationSeconds: 900
-  # Pulumi.yaml already asks for the refresh.
+  # pic's plan finds and repairs what others have changed.
   refresh: false
   runProgram: true
   # Deleting this object must not take hosts off the internet. `pic destroy` does that, guarded.

@@ -45,14 +45,6 @@ def examine(context: DoctorContext) -> Iterator[Finding]:
         yield make_failure("experiments", f"{variable} is set", f"unset {variable}", USAGE)
     else:
         yield make_pass("experiments", f"{variable} is not set")
-    variable = "PULUMI_SKIP_CHECKPOINTS"
-    if context.is_flag_set(variable):
-        yield make_pass(
-            "checkpoints", f"{variable} is set, so Pulumi writes the state once for each run"
-        )
-    else:
-        advice = f"set {variable}=true to make a plain pulumi up faster with many hosts"
-        yield make_pass("checkpoints", f"{variable} is not set", advice)
     if objection := selection.describe_skipping_variables(context.environment):
         yield make_failure("options", *objection, USAGE)
     if variable := loopback.find_proxy_variable(context.environment):
@@ -81,11 +73,11 @@ def _check_project_file(context: DoctorContext) -> Iterator[Finding]:
             instead = foreign.describe_alternatives()["doctor"]
             remedy = f"for a pic.Exposure in its program, {instead}. Or {remedy}"
         yield make_failure(name, f"{PROJECT_FILE} has {reason}", remedy, USAGE)
-    elif as_map(project.get("options"), "options").get("refresh") != "always":
-        advice = "set it, so that a plain pulumi up repairs objects that were changed by hand"
-        yield make_warning(name, f"{PROJECT_FILE} does not have options.refresh: always", advice)
+    elif project_file.asks_for_refresh(context.root):
+        advice = "delete that line. pulumi up repairs hosts without a refresh, and is then faster"
+        yield make_pass(name, f"{PROJECT_FILE} has options.refresh: always", advice)
     else:
-        yield make_pass(name, f"{PROJECT_FILE} has options.refresh: always")
+        yield make_pass(name, f"{PROJECT_FILE} is a project of pic")
     if not reason:
         yield from examine_plain_pulumi(context, project)
 

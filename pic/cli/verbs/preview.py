@@ -116,10 +116,8 @@ def _report_engine_agreement(
 
 
 def _find_second_pass_names(context: RunContext, state: StackState) -> set[str]:
-    """Return the hosts and records that change only after an import or a change of provider."""
+    """Return the hosts and records that change only after an import."""
     untracked = repair.Untracked.from_changes(context.changes, state, context.settings)
     names = {live.host for live in untracked.resources}
     names.update(map(make_record_id, untracked.records))
-    if repair.has_pihole_moved(context, state.outputs):
-        names.update(state.records)
     return names

@@ -174,6 +174,8 @@ class Hooks:
         context = self._context
         if context is None or not context.events:
             return
+        if moment == AFTER_DELETE and args.name in context.staying:
+            return
         hooks = _load_target_hooks(target)
         describe, reason = {
             AFTER_CREATE: (hooks.after_create, "Created"),

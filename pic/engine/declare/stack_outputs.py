@@ -9,6 +9,8 @@ from collections.abc import Awaitable, Callable, Collection, Mapping
 import pulumi
 
 from pic.backend import obstacles
+from pic.core.json_values import as_list, as_map, as_str
+from pic.core.text import format_first_names
 from pic.engine.declare import scope
 from pic.engine.prepare import last_run, register_copy, state_memory, unread_register
 from pic.planning.changes import Changes
@@ -21,6 +23,8 @@ type Export = Callable[[Mapping[str, object]], None]
 
 DIGEST = state_memory.DIGEST
 _COUNT = "resources"
+# Pulumi prints the outputs last, in the order of their names. So this one stays on the screen.
+_WARNING = "warning"
 # They change with every plan, and tell a reader of a preview nothing new. For one changed host,
 # the engine would print all of `hosts`.
 BOOKKEEPING = obstacles.OUTPUTS - {_COUNT}
@@ -101,13 +105,21 @@ def make_exporter() -> Export:
 
     def export_outputs(outputs: Mapping[str, object]) -> None:
         for name, value in outputs.items():
-            if name in (hosts_output.NAME, fingerprint.HELD, _COUNT):
+            if name in (hosts_output.NAME, fingerprint.HELD, _COUNT, _WARNING):
                 pulumi.export(name, value)
             else:
                 internal[name] = value
+        if fingerprint.HELD in outputs:
+            pulumi.export(_WARNING, _describe_holds(outputs[fingerprint.HELD]))
         pulumi.export(obstacles.INTERNAL, internal)
 
     return export_outputs
+
+
+def _describe_holds(held: object) -> str | None:
+    """Return one line about the entries of the output `held`; None without any."""
+    hosts = {as_str(as_map(entry, "held").get("host")) for entry in as_list(held, "held")}
+    return f"Held for approval: {format_first_names(sorted(hosts))}" if hosts else None
 
 
 def collect_written_hosts(changes: Changes) -> frozenset[str]:

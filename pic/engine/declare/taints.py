@@ -21,7 +21,7 @@ def find_tainted_urns(context: RunContext, state: StackState) -> list[str]:
     """Return the tainted URNs that would end a deployment of this plan."""
     if not state.tainted:
         return []
-    return _select_tainted_urns(scope.build_declarations(context), state)
+    return _select_tainted_urns(scope.build_declarations(context, state), state)
 
 
 def _select_tainted_urns(declared: Iterable[Declarations], state: StackState) -> list[str]:

@@ -14,11 +14,7 @@ from pic.core.text import format_count
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive import bulk_deletion
 from pic.engine.drive.engine import Engine
-from pic.engine.drive.passes import (
-    Tell,
-    make_deletion_program,
-    make_deployment_program,
-)
+from pic.engine.drive.passes import Tell
 from pic.engine.outcome.events import Outcome
 from pic.engine.prepare import kept_resources, repair, unread
 from pic.model.plan import Plan
@@ -32,6 +28,7 @@ from pic.run.context import RunContext
 from pic.run.run_context import read_host_settings, with_own_records
 from pic.settings.targets import merge_capabilities
 from pic.targets.base import register
+lazy from pic.engine.drive import inline
 
 
 def plan_full_removal(context: RunContext) -> Changes:
@@ -153,8 +150,10 @@ class Destruction:
             declared = register.build_declarations(
                 Plan(register=kept), context.snapshot, context.settings, context.config.label
             )
-            yield make_deletion_program(replace(context, changes=removal), declared).run(engine.up)
-        yield make_deletion_program(context).run(engine.destroy)
+            yield inline.make_deletion_program(replace(context, changes=removal), declared).run(
+                engine.up
+            )
+        yield inline.make_deletion_program(context).run(engine.destroy)
 
     def _find_urns_to_forget(self, state: StackState) -> Iterator[tuple[str, list[str]]]:
         """Yield the URNs that leave the state without a deletion, with a warning that says why."""
@@ -240,4 +239,4 @@ class Destruction:
             plan=plan,
             changes=Changes(removal.stack, removal.cluster_id),
         )
-        return make_deployment_program(EnginePass(importing, state)).run(self.engine.up)
+        return inline.make_deployment_program(EnginePass(importing, state)).run(self.engine.up)

@@ -9,7 +9,7 @@ from functools import partial
 
 from pic.backend import history, location
 from pic.core.errors import EngineError
-from pic.engine.declare import scope, taints
+from pic.engine.declare import taints
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive import idle_run, migration
 from pic.engine.drive.engine import Engine
@@ -61,8 +61,6 @@ def deploy(
     full = full or last_run.is_full_pass_due(context, outputs)
     if not full and last_run.is_unchanged(context, outputs):
         return idle_run.finish_idle_run(context, outputs, warn)
-    if outputs and scope.is_large(context):
-        _ = engine.version
     if not final.has_state:
         engine.create()
     if tainted := taints.find_tainted_urns(context, state):

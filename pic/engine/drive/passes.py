@@ -12,7 +12,6 @@ the preview.
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pic.backend.state import StackState
 from pic.core.errors import PicError, RefusedError
@@ -30,11 +29,7 @@ from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
 from pic.run.context import RunContext
-from pic.targets.base.interface import Declarations
 lazy from pic.engine.drive import inline
-
-if TYPE_CHECKING:
-    from pic.engine.drive.inline import InlineProgram
 
 type Tell = Callable[[str], None]
 
@@ -81,19 +76,9 @@ class Passes:
             return
         context = _without_unadopted(context, state, adopted)
         self.tell("deploying")
-        differing = None if adopted.steps else self._choose_scope(context, state)
-        yield (deployed := self._deploy_plan(context, state, differing))
-        if repair.has_pihole_moved(context, outputs) and not deployed.is_unregistered:
-            # The new Pi-hole lacks the records. The state had them, so the engine only replaced the
-            # provider. After a refresh it sees that they are missing, and creates them.
-            yield self._refresh_stale(repair.find_stale_urns_for_run(context, state))
-            yield self._run_pass(context, state)
-
-    def _choose_scope(self, context: RunContext, state: StackState) -> Scope | None:
-        if not scope.is_large(context):
-            return None
-        differing = scope.compute_scope(context, state, self._refreshed)
-        return differing if differing and state.engine == self.engine.version.result() else None
+        may_target = scope.is_large(context) and not adopted.steps
+        differing = scope.compute_scope(context, state, self._refreshed) if may_target else None
+        yield self._deploy_plan(context, state, differing)
 
     def _deploy_plan(
         self, context: RunContext, state: StackState, differing: Scope | None
@@ -159,11 +144,8 @@ class Passes:
         names = context.plan.hosts - state.resources.keys()
         names |= set(map(make_record_id, context.plan.records)) - state.records.keys()
         engine_pass = replace(self.whole, context=context, unrecorded=frozenset(names), scope=only)
-        if only:
-            return make_deployment_program(engine_pass).run(
-                partial(self.engine.up_targeted, urns=only.urns)
-            )
-        return make_deployment_program(engine_pass).run(self.engine.up)
+        operation = partial(self.engine.up_targeted, urns=only.urns) if only else self.engine.up
+        return inline.make_deployment_program(engine_pass).run(operation)
 
 
 def _without_unadopted(context: RunContext, state: StackState, adopted: Outcome) -> RunContext:
@@ -199,13 +181,3 @@ def run_and_collect_result(
         error = raised
     deferred = kept_resources.make_deferral_failures(context.deferred)
     return DeployResult(changes, done, context.unread_targets, error, deferred)
-
-
-def make_deployment_program(engine_pass: EnginePass) -> InlineProgram:
-    """Return the program that declares the plan of a pass."""
-    return inline.make_deployment_program(engine_pass)
-
-
-def make_deletion_program(context: RunContext, kept: Declarations | None = None) -> InlineProgram:
-    """Return the program that lets the engine delete everything but `kept`."""
-    return inline.make_deletion_program(context, kept)

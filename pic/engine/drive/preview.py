@@ -105,7 +105,7 @@ class _Attempts:
     def _find_new_hosts(self) -> set[tuple[str, str]]:
         context = self.whole.context
         new = context.plan.hosts - self.whole.state.resources.keys()
-        groups = scope.build_declarations(context)
+        groups = scope.build_declarations(context, self.whole.state)
         return {
             (group.token, declaration.name)
             for group in groups
@@ -117,7 +117,7 @@ class _Attempts:
         """Run the engine once: for the stale resources alone, if there are any."""
         stale_keys = set(map(_parse_type_and_name, stale))
         groups = []
-        for group in scope.build_declarations(self.whole.context):
+        for group in scope.build_declarations(self.whole.context, self.whole.state):
             if stale_keys:
                 chosen = [
                     declaration

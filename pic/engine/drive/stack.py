@@ -147,11 +147,6 @@ class Stack:
     def _read_checkpoint(self) -> bytes:
         return checkpoint.read(self.backend, self.stack, self.environment) or b""
 
-    @cached_property
-    def version(self) -> Future[str]:
-        """The version of the CLI, which is asked in the background from the first use on."""
-        return ThreadPoolExecutor(1).submit(lambda: str(self.command.version))
-
     def forget_resources(self, urns: Collection[str]) -> None:
         """Remove resources from the state; their live counterparts stay as they are.
 

@@ -11,9 +11,10 @@ from enum import Enum
 from pic.backend.state import StackState
 from pic.core.errors import RefusedError
 from pic.engine.prepare import (
-    forced_updates,
+    credential_ids,
     kept_resources,
     last_run,
+    register_copy,
     repair,
     state_memory,
     unread_register,
@@ -33,13 +34,20 @@ class RunMode(Enum):
     """A way to run the engine.
 
     PIC: pic drives it, and can add a pass that refreshes or imports.
-    PULUMI: Plain Pulumi runs pic's program once, and refreshes everything.
+    PULUMI: Plain Pulumi runs pic's program once.
+    REFRESHING: The same, and it may refresh everything.
     COMPONENT: A user's program runs once, and has no hook before a deletion.
     """
 
     PIC = "pic"
     PULUMI = "pulumi"
+    REFRESHING = "refreshing"
     COMPONENT = "component"
+
+    @property
+    def is_plain(self) -> bool:
+        """Whether Pulumi runs pic's program. The stack exists then, even if pic finds no state."""
+        return self in (RunMode.PULUMI, RunMode.REFRESHING)
 
 
 @dataclass(frozen=True, init=False, eq=False, repr=False)
@@ -89,7 +97,7 @@ class FinalPlan:
         vars(self).update(
             context=protecting or requested,
             requested=requested,
-            state=state or StackState(),
+            state=state or StackState(is_unread=mode.is_plain),
             has_state=state is not None,
             is_refused=bool(guard.list_refusals(requested.changes, requested.settings)),
             protects_only=protecting is not None,
@@ -139,7 +147,7 @@ def _with_memory(context: RunContext, state: StackState | None, mode: RunMode) -
     """Let the state stand in for a register that is unread, lost or stale."""
     is_unread = unread_register.is_unread(context)
     if state is None:
-        if is_unread and mode is RunMode.PULUMI:
+        if is_unread and mode.is_plain:
             raise unread_register.make_refusal_error(context.settings)
         return context
     if is_unread:
@@ -151,9 +159,7 @@ def _with_memory(context: RunContext, state: StackState | None, mode: RunMode) -
 
 def _fit_to_state(context: RunContext, state: StackState | None, mode: RunMode) -> RunContext:
     """Fit a plan to the engine, which compares it with the state and not with live resources."""
-    if state is None and mode is RunMode.PULUMI:
-        # Pulumi runs this program, so the stack exists. pic has only failed to read its state.
-        context = forced_updates.with_repairs(context, None)
+    if state is None and mode.is_plain:
         return kept_resources.without_unread(context, StackState())
     context = with_own_records(context, state)
     state = kept_resources.drop_old_names(context, state or StackState())
@@ -170,12 +176,16 @@ def _fit_to_state(context: RunContext, state: StackState | None, mode: RunMode) 
     )
     # This computes the changes again. So it has to come before the steps that take hosts out of
     # the plan, or it would count those hosts as removed.
-    context = forced_updates.with_credentials(context, state)
+    context = credential_ids.with_credentials(context, state)
     if unread_register.is_unread(context):
         context = unread_register.without_inferred(context, state)
-    context = kept_resources.with_kept_resources(context, state, refreshes=mode is RunMode.PULUMI)
-    context = forced_updates.with_repairs(context, state)
-    context = replace(context, reported_warnings=last_run.parse_reported_warnings(state.outputs))
+    refreshes = mode is RunMode.REFRESHING
+    context = kept_resources.with_kept_resources(context, state, refreshes=refreshes)
+    context = replace(
+        context,
+        reported_warnings=last_run.parse_reported_warnings(state.outputs),
+        unlabelled_buckets=register_copy.find_unlabelled_buckets(context, state),
+    )
     return _with_untracked(context, state, mode)
 
 

@@ -72,6 +72,27 @@ def find_old_cluster_buckets(context: RunContext, state: StackState) -> frozense
     return frozenset()
 
 
+def find_unlabelled_buckets(context: RunContext, state: StackState) -> frozenset[str]:
+    """Return the digits of the ConfigMaps in the state that exist, but have lost pic's labels.
+
+    Raises:
+        ClusterError: The namespace could not be read.
+    """
+    stored = context.memory.stored
+    missing = state.buckets.keys() - {*stored.parts, *stored.unreadable}
+    if not missing or context.plan.register is None:
+        return frozenset()
+    unfiltered = listing.Listing(listing.REGISTER, choose_register_namespace(context.settings))
+    live = {*map(_get_name, listing.list_objects(context.transport, unfiltered))}
+    declared = dict(zip(state.buckets, map(_get_name, state.config_maps), strict=True))
+    moving = find_moving_buckets(context, state)
+    return frozenset(digit for digit in missing - moving.keys() if declared[digit] in live)
+
+
+def _get_name(config_map: Raw) -> object:
+    return as_map(config_map.get("metadata"), "metadata").get("name")
+
+
 def recover_entries(context: RunContext, state: StackState) -> tuple[RunContext, Register]:
     """Return a context that knows which old writes are confirmed, and the recovered entries.
 

@@ -56,23 +56,12 @@ def build_pangolin_inputs(context: RunContext) -> Mapping[str, Raw]:
     return {declaration.name: declaration.inputs for declaration in declared.resources}
 
 
-def has_pihole_moved(context: RunContext, outputs: Raw) -> bool:
-    """Say whether the last deployment declared the records in another Pi-hole."""
-    former = as_map(outputs.get("deployed") or {}, "deployed").get("piholeUrl")
-    return former not in (None, fingerprint.collect_conditions(context).get("piholeUrl"))
-
-
 def find_urns_to_refresh_first(context: RunContext, state: StackState) -> tuple[str, ...]:
     """Return the URNs that a deployment refreshes first."""
-    if has_pihole_moved(context, state.outputs):
-        # The state still has the provider of the former Pi-hole, which may not exist any more. So a
-        # refresh of the records has to wait until the engine has the new provider.
+    former = as_map(state.outputs.get("deployed"), "deployed").get("piholeUrl")
+    if former not in (None, fingerprint.collect_conditions(context).get("piholeUrl")):
+        # The state still has the provider of the former Pi-hole, which may not exist any more.
         state = replace(state, records={})
-    return find_stale_urns_for_run(context, state)
-
-
-def find_stale_urns_for_run(context: RunContext, state: StackState) -> tuple[str, ...]:
-    """Return the URNs that the engine must refresh, for the plan and the settings of a run."""
     return find_stale_urns(
         context.snapshot,
         context.plan,

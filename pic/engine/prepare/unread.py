@@ -6,7 +6,7 @@ from pic.backend.state import StackState
 from pic.core import envelope, wording
 from pic.core.errors import FailureClass, SettingsError, TargetError
 from pic.engine.outcome.events import find_target_name
-from pic.model.read_failures import ReadFailure, require_read
+from pic.model.read_failures import ReadFailure
 from pic.run import readers
 from pic.run.context import RunContext
 from pic.run.stack_config import StackConfig
@@ -76,16 +76,6 @@ def list_rejecting_targets(context: RunContext) -> list[ReadFailure]:
         for failure in context.plan.unread
         if not failure.partly and failure.error.kind is FailureClass.AUTH
     ]
-
-
-def check_credentials(context: RunContext, state: StackState) -> None:
-    """Fail with the cause before a refresh fails with it at each resource of a target.
-
-    Raises:
-        TargetError: A target that has resources does not accept pic's credential.
-    """
-    rejecting = list_rejecting_targets(context)
-    require_read([failure for failure in rejecting if list_target_urns(state, [failure.target])])
 
 
 def check_targets_read(errors: Mapping[str, TargetError], given_up: Collection[str] = ()) -> None:

@@ -31,6 +31,8 @@ class HookContext:
         unpublish: Whether a host is blocked in Pangolin before its object is deleted.
         replaced: The live object that each new one replaces, by the new one's namespace and name.
         unchanged: The hosts that are as planned already. Their update only changes Pulumi's state.
+        staying: The planned hosts that lose no live resource. The same goes for their deletion.
+        created: Namespace and name of each planned object that did not exist when pic planned.
     """
 
     transport: Transport
@@ -42,6 +44,8 @@ class HookContext:
     unpublish: bool = False
     replaced: Mapping[tuple[str, str], LiveResource] = frozendict()
     unchanged: frozenset[str] = frozenset()
+    staying: frozenset[str] = frozenset()
+    created: frozenset[tuple[str, str]] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)

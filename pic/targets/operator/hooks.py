@@ -140,7 +140,13 @@ def _build_event_messages(step: EngineStep, what: str) -> Messages:
 async def _prepare_deletion(step: EngineStep, in_thread: InThread) -> None:
     """Fail if the object meanwhile has another owner. With `pic:unpublish`, block its host."""
     namespace, name, _ = _parse_identity(step.inputs)
-    await _check_owner_and_unpublish(step.run, namespace, name, in_thread)
+    if (namespace, name) not in step.run.created:
+        await _check_owner_and_unpublish(step.run, namespace, name, in_thread)
+    elif await in_thread(partial(_fetch_own_object, step.run, namespace, name)):
+        raise RuntimeError(
+            f"PangolinResource {namespace}/{name} has come back since pic planned, so pic did not"
+            " replace it. Run again"
+        )
 
 
 async def _delete_replaced_object(step: EngineStep, in_thread: InThread) -> None:

@@ -28,14 +28,13 @@ def findings(checkout: FakeCheckout, **environment: str) -> dict[str, Finding]:
 @pytest.mark.parametrize(
     ("text", "environment", "code", "facts"),
     [
-        (REFRESH, {"PULUMI_RUN_PROGRAM": "true"}, 0, ["options.refresh: always"]),
-        ("name: pic\n", {}, 0, ["options.refresh: always", "pulumi up"]),
+        (REFRESH, {"PULUMI_RUN_PROGRAM": "true"}, 0, ["options.refresh: always", "delete"]),
+        ("name: pic\n", {}, 0, ["Pulumi.yaml"]),
         ("name: pac\n", {}, 2, ["Pulumi.yaml", "pac", "pic init"]),
         (None, {}, 2, ["Pulumi.yaml"]),
         ("name: pic\nbackend: {url: a: b}\n", {}, 2, ["Pulumi.yaml", 2, 17]),
-        ("name: pic\noptions: 1\n", {}, 5, ["MalformedError", "options"]),
     ],
-    ids=["refresh", "no refresh", "other name", "absent", "no YAML", "malformed"],
+    ids=["refresh", "no refresh", "other name", "absent", "no YAML"],
 )
 def test_pulumi_yaml_is_checked(
     checkout: FakeCheckout,
@@ -62,15 +61,6 @@ def test_experiments_of_the_engine_are_a_failure(checkout: FakeCheckout) -> None
 
     assert passes(unset["experiments"], "experiments", variable)
     assert fails(given["experiments"], "experiments", f"unset {variable}", code=2)
-
-
-def test_checkpoints_are_advice_only(checkout: FakeCheckout) -> None:
-    variable = "PULUMI_SKIP_CHECKPOINTS"
-
-    on, off = (findings(checkout, **{variable: it})["checkpoints"] for it in "10")
-
-    assert passes(on, "checkpoints", variable)
-    assert passes(off, "checkpoints", f"{variable}=true")
 
 
 def test_the_stack_is_read_with_its_settings(checkout: FakeCheckout) -> None:

@@ -17,7 +17,7 @@ from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
 CHECKS = [
-    *("pulumi", "plugin", "packages", "project", "experiments", "checkpoints", "stack"),
+    *("pulumi", "plugin", "packages", "project", "experiments", "stack"),
     *("cluster", "cluster id", "CRDs", "operator", "permissions"),
     *("ingresses", "tunnels", "domains", "backend", "passphrase", "locks", "state"),
 ]
@@ -47,7 +47,7 @@ def test_every_check_has_its_line_although_the_first_ones_fail(
     assert (code, err) == (5, "")
     lines = out.splitlines()
     assert [name for name, line in zip(CHECKS, lines[:-2], strict=True) if name not in line] == []
-    assert says(lines[-2:], 8, 1, 2)
+    assert says(lines[-2:], 8, 2)
 
 
 def test_a_terminal_shows_each_check_once(

@@ -32,7 +32,7 @@ def planning(*resources: Resource, **settings: Any) -> RunContext:
 def deployment(**outputs: object) -> dict[str, Any]:
     """Return what the engine has stored about BEFORE: the stack, its provider, and the hosts."""
     context = planning(*BEFORE)
-    [declared] = scope.build_declarations(context)
+    [declared] = scope.build_declarations(context, states.StackState())
     stack = {"urn": f"{URN}{states.STACK_TYPE}::pic-prod", "type": states.STACK_TYPE}
     hosts = [
         {
@@ -48,7 +48,7 @@ def deployment(**outputs: object) -> dict[str, Any]:
         provider("kubernetes", "cluster", clusterIdentifier=CLUSTER),
         *hosts,
     ]
-    return {"manifest": {"version": "v3.0.0"}, "resources": resources}
+    return {"resources": resources}
 
 
 def engine_of(root: Path, stored: dict[str, Any], *outcomes: Outcome) -> FakeEngine:
@@ -110,13 +110,10 @@ def test_more_than_a_few_changes_take_a_full_pass() -> None:
     assert targets(planning(*BEFORE, *new), deployment()) is None
 
 
-@pytest.mark.parametrize(("version", "hours"), [("v2.0.0", 24), ("v3.0.0", 0)])
-def test_another_engine_and_the_setting_take_a_full_pass(
-    tmp_path: Path, version: str, hours: int
-) -> None:
-    engine = engine_of(tmp_path, deployment() | {"manifest": {"version": version}})
+def test_the_setting_takes_a_full_pass(tmp_path: Path) -> None:
+    engine = engine_of(tmp_path, deployment())
 
-    result = driving.up(engine, planning(wanted(A), full_hours=hours), ignore)
+    result = driving.up(engine, planning(wanted(A), full_hours=0), ignore)
 
     everything = {it.host: "" for it in (wanted(A), *STANDING)}
     assert (engine.log[2:], result.full_at) == ([("up", everything), "done"], "")

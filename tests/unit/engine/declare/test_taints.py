@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pic.core.errors import EngineError
-from pic.engine.drive.passes import make_deployment_program
+from pic.engine.drive.inline import make_deployment_program
 from pic.engine.drive.preview import run_preview
 from tests.support import driving
 from tests.support.deployed import A, B, make_context, make_live, make_state, urn, wanted

@@ -4,7 +4,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.backend.state import StackState
-from pic.engine.drive import driver, passes
+from pic.engine.drive import driver
+from pic.engine.drive.inline import make_deletion_program
 from pic.engine.outcome.events import DeployResult
 from pic.settings.parse import Settings
 from tests.support.deployed import A, B, make_context, make_state, wanted
@@ -79,7 +80,7 @@ def test_a_destroy_on_another_cluster_deletes_nothing(tmp_path: Path) -> None:
     other = replace(context, config=replace(context.config, settings=settings))
     engine = FakeEngine(tmp_path, {})
 
-    error = refusal(lambda: passes.make_deletion_program(other).run(engine.destroy))
+    error = refusal(lambda: make_deletion_program(other).run(engine.destroy))
 
     assert says(error, "cluster-1", "cluster-2", "pic:clusterId", "pic:context", "KUBECONFIG")
 

@@ -257,33 +257,16 @@ def moved_pihole(root: Path, *outcomes: Outcome) -> tuple[FakeEngine, RunContext
     return FakeEngine(root, outputs, make_state(A), Outcome(), *outcomes), context
 
 
-def test_records_move_to_another_pihole_in_two_passes(tmp_path: Path) -> None:
-    engine, context = moved_pihole(
-        tmp_path,
-        Outcome(steps={"same": ["one"]}),
-        Outcome(steps={"refresh": ["one"]}),
-        Outcome(steps={"create": ["two"]}),
-    )
+def test_records_move_to_another_pihole_without_a_refresh_from_the_former_one(
+    tmp_path: Path,
+) -> None:
+    engine, context = moved_pihole(tmp_path, Outcome(steps={"update": ["one"]}))
 
     result = driving.up(engine, context, ignore)
 
     declared = {f"{A}/A": ""}
-    assert steps(engine) == [
-        ("preview", declared),
-        ("up", declared),
-        ("refresh", f"urn::{RECORD_TYPE}::{A}/A"),
-        ("up", declared),
-    ]
-    assert result.outcome == Outcome(steps={"same": ["one"], "refresh": ["one"], "create": ["two"]})
-
-
-@pytest.mark.parametrize("passes", [1, 2])
-def test_a_failure_keeps_no_other_record_from_another_pihole(tmp_path: Path, passes: int) -> None:
-    failed = Outcome(failed_urns=["urn::x"])
-    engine, context = moved_pihole(tmp_path, *[Outcome()] * (passes - 1), failed)
-
-    assert driving.up(engine, context, ignore).failures == failed.failures
-    assert [it[0] for it in steps(engine)] == ["preview", "up", "refresh", "up"]
+    assert steps(engine) == [("preview", declared), ("up", declared)]
+    assert result.outcome == Outcome(steps={"update": ["one"]})
 
 
 def test_without_changes_only_the_annotations_are_repaired(tmp_path: Path) -> None:

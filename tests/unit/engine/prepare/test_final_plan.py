@@ -5,7 +5,7 @@ from dataclasses import FrozenInstanceError, fields, replace
 import pytest
 
 from pic.engine.declare.engine_pass import EnginePass
-from pic.engine.drive.passes import make_deployment_program
+from pic.engine.drive.inline import make_deployment_program
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from tests.support.deployed import A, B, make_context, make_live, make_state, wanted
 from tests.support.driving import final, refusal

@@ -1,11 +1,7 @@
-"""Makes plan and engine agree on which hosts in Pangolin itself get an update. No I/O.
+"""Lets the plan compare credentials, such as a password, as the provider does. No I/O.
 
-The engine compares a declaration with its state, and planning compares it with Pangolin. After an
-edit in the dashboard, only planning sees a difference. pic then raises the host's input `repairs`,
-so that the engine updates the host too.
-
-The reverse happens with credentials, such as a password. Pangolin never shows one, but gives it a
-new id whenever it is set. The provider compares that id with the state, so the plan must do so too.
+Pangolin never shows a credential, but gives it a new id whenever it is set. The provider compares
+that id with the state.
 """
 
 from collections.abc import Iterator, Mapping
@@ -17,7 +13,6 @@ from pic.model.resources import LiveResource, Resource
 from pic.model.writes import NO_WRITES
 from pic.run import plan_steps
 from pic.run.context import RunContext
-from pic.targets import registry as targets
 
 
 def _list_hosts_with_credentials(context: RunContext) -> Iterator[tuple[Resource, LiveResource]]:
@@ -77,38 +72,3 @@ def _find_written_credential_ids(resource: Resource, entry: StateResource) -> Ma
         if entry.stamps.get(credential) == stamp
         and (number := as_int(entry.credential_ids.get(credential)))
     }
-
-
-def with_repairs(context: RunContext, state: StackState | None) -> RunContext:
-    """Raise `repairs` for each host that the plan updates, and whose other inputs stay the same.
-
-    `state` is None if it cannot be read.
-    """
-    # The object of an operator needs no count, because a refresh shows the engine what differs.
-    updated = {
-        change.resource.host for change in context.changes.updated if change.live.is_observed
-    }
-    if state is None:
-        # The old counts are unknown. The present time differs from each, so it forces the update.
-        return replace(context, repairs=dict.fromkeys(updated, context.snapshot.now))
-    updated &= state.resources.keys()
-    if not updated:
-        return context
-    target = targets.load_host_target(context.settings)
-    plan = context.plan
-    only = replace(
-        plan, resources=tuple(resource for resource in plan.resources if resource.host in updated)
-    )
-    repairs = {
-        declaration.name: increment_count(last.repairs)
-        for declaration in target.declare(only, context.snapshot, context.settings).resources
-        if not target.has_changed_inputs(
-            (last := state.resources[declaration.name]).inputs, declaration.inputs
-        )
-    }
-    return replace(context, repairs=repairs)
-
-
-def increment_count(count: str) -> str:
-    """Return the count of repairs after one more."""
-    return str(int(count) + 1) if count.isdecimal() else "1"
