@@ -4,41 +4,40 @@ from pathlib import Path
 
 from bench.running import Command
 from dev.harness.workspace import ROOT, Workspace
+from pic.settings import project_file
 
 STACK = "dev"
 DIFFERS = 1  # the exit code of kubectl diff if it finds a difference
-# Yardsticks run with their default settings, not with those of the toolchain.
+# Commands run with the default settings of Go and Pulumi, not with those of the toolchain.
 WITH_DEFAULTS = ("env", "-u", "GOGC", "-u", "PULUMI_PARALLEL")
 # Steps wait for the API server, not for a processor, so more of them can run at once.
 PARALLEL = "32"
-RECOMMENDED = {"PULUMI_SKIP_CHECKPOINTS": "true", "PULUMI_PARALLEL": PARALLEL}
 
 
 def pic_up(project: Workspace, *flags: str) -> Command:
     """Return `pic up`."""
-    return Command((str(project.python), "-m", "pic", "up", *flags, "--stack", STACK))
+    return Command(
+        (*WITH_DEFAULTS, str(project.python), "-m", "pic", "up", *flags, "--stack", STACK)
+    )
 
 
 def plain_up(project: Workspace) -> Command:
-    """Return `pulumi up` with the environment variables that the documentation recommends."""
-    recommended = {**RECOMMENDED, "PULUMI_RUN_PROGRAM": "true"}
-    flags = ("--yes", "--skip-preview", "--stack", STACK)
-    return Command(project.pulumi_command("up", *flags), recommended)
+    """Return `pulumi up`, as the manual of the project's release says."""
+    words = (*WITH_DEFAULTS, *project.pulumi_command("up", "--yes", "--stack", STACK))
+    refreshes = project_file.asks_for_refresh(project.path)
+    return Command(words, {"PULUMI_RUN_PROGRAM": "true"} if refreshes else {})
 
 
 def engine_up(project: Workspace, *, refresh: bool) -> Command:
-    """Return a plain `pulumi up`."""
+    """Return a plain `pulumi up` without its preview."""
     flags = ("--yes", "--skip-preview", "--stack", STACK, f"--refresh={str(refresh).lower()}")
-    return Command(project.pulumi_command("up", *flags), {"PULUMI_PARALLEL": PARALLEL})
+    return Command((*WITH_DEFAULTS, *project.pulumi_command("up", *flags)))
 
 
 def first_engine_up(project: Workspace) -> Command:
-    """Return the first plain `pulumi up` after a deployment.
-
-    It changes the state of every resource, and would write the whole state after each one.
-    """
-    plain = engine_up(project, refresh=False)
-    return Command(plain.words, RECOMMENDED)
+    """Return the quickest `pulumi up`, which is the yardstick of `pic up` in a large stack."""
+    words = project.pulumi_command("up", "--yes", "--skip-preview", "--stack", STACK)
+    return Command(words, {"PULUMI_SKIP_CHECKPOINTS": "true", "PULUMI_PARALLEL": PARALLEL})
 
 
 def naive_up(project: Workspace) -> Command:

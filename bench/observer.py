@@ -2,6 +2,7 @@
 
 import os
 import threading
+from collections.abc import Callable
 from pathlib import Path
 from time import monotonic
 from typing import Self
@@ -20,8 +21,9 @@ class Observer:
         engine: When each sample was taken that had a running engine, in monotonic seconds.
     """
 
-    def __init__(self, root: int) -> None:
+    def __init__(self, root: int, on_sample: Callable[[int], None] = lambda _: None) -> None:
         self._root = root
+        self._on_sample = on_sample
         self._parents: dict[int, int] = {}
         self._stop = threading.Event()
         self._thread = threading.Thread(target=self._observe, name="observer")
@@ -54,6 +56,8 @@ class Observer:
             self.peak_mb = max(self.peak_mb, sum(map(resident_mb, below)))
             if any(map(_is_engine, below)):
                 self.engine.append(monotonic())
+            for pid in below:
+                self._on_sample(pid)
 
 
 def resident_mb(pid: int) -> float:
@@ -67,9 +71,25 @@ def processor_seconds(pid: int) -> float:
     return _stat(pid, 11, 12, 13, 14) / os.sysconf("SC_CLK_TCK")
 
 
+def own_processor_seconds(pid: int) -> float:
+    """Return the processor time of a process without its children; 0 if it has ended."""
+    return _stat(pid, 11, 12) / os.sysconf("SC_CLK_TCK")
+
+
+def written_bytes(pid: int) -> int:
+    """Return what a process and its ended children have written to files, pipes and sockets."""
+    counts = dict(line.split(": ") for line in _read(pid, "io").splitlines())
+    return int(counts.get("wchar", 0))
+
+
+def read_words(pid: int) -> list[str]:
+    """Return the command line of a process; empty if it has ended."""
+    return _read(pid, "cmdline").split("\0")[:-1]
+
+
 def _is_engine(pid: int) -> bool:
-    words = _read(pid, "cmdline").split("\0")
-    return Path(words[0]).name == "pulumi" and not OPERATIONS.isdisjoint(words)
+    words = read_words(pid)
+    return bool(words) and Path(words[0]).name == "pulumi" and not OPERATIONS.isdisjoint(words)
 
 
 def _stat(pid: int, *places: int) -> int:

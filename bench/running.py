@@ -8,6 +8,7 @@ from time import monotonic, sleep
 from bench.errors import BenchError
 from bench.observer import Observer, processor_seconds
 from bench.table import Sample
+from bench.usage import Usage, UsageMeter
 from dev.controlplane import ControlPlane
 from dev.harness.workspace import Workspace
 
@@ -49,6 +50,18 @@ class Runner:
             _finish(process, command)
             ended = monotonic()
         return Sample.between(began, ended, observer.engine, observer.peak_mb)
+
+    def measure_usage(self, project: Workspace, command: Command) -> tuple[float, Usage]:
+        """Do the same, and return the seconds with what each process has used."""
+        settle(lambda: sum(map(processor_seconds, self.plane.pids.values())))
+        meter, began = UsageMeter(), monotonic()
+        with (
+            project.start(*command.words, env=command.environment) as process,
+            meter.observe(process.pid),
+        ):
+            _finish(process, command)
+            ended = monotonic()
+        return ended - began, meter.read_usage()
 
     def timed(self, project: Workspace, command: Command) -> float:
         """Do the same, and return only the seconds."""

@@ -19,6 +19,7 @@ from dev.controlplane.processes import Deadline
 from dev.harness.pangolin import verified_domain
 from dev.harness.workspace import Workspace, workspace
 from dev.toolchain import Toolchain
+from pic.backend.state import StackState
 from pic.cluster import listing
 from pic.cluster.listing import ApiTransport
 from pic.engine.declare import scope
@@ -162,7 +163,9 @@ def open_stage(tools: Toolchain, hosts: int) -> Iterator[Stage]:
 def declared(context: RunContext) -> list[Object]:
     """Return all that a run would give the engine: the register and the objects."""
     return [
-        dict(it.inputs) for batch in scope.build_declarations(context) for it in batch.resources
+        dict(it.inputs)
+        for batch in scope.build_declarations(context, StackState())
+        for it in batch.resources
     ]
 
 

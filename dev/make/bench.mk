@@ -27,7 +27,7 @@ bench-page: setup ## Times the page of 5,000 hosts, and a search in it, in a rea
 bench-pangolin: setup ## Times Pangolin itself as a target against the server alone; BENCH_HOSTS=300 BENCH_ROWS=deploy,import
 	@$(PY) -m bench.pangolin
 
-bench-everyday: setup ## Times pic up and pulumi up, and counts their requests by route; BENCH_HOSTS=50 BENCH_BEFORE=COMMIT
+bench-everyday: setup ## Times pic up and pulumi up by process, and counts their requests; BENCH_HOSTS=50,500 BENCH_ROUNDS=3 BENCH_BEFORE=COMMIT
 	@$(PY) -m bench.everyday
 
 bench-watch: setup ## Times the watcher from Ingress to object, and measures it when idle; BENCH_HOSTS=1000 BENCH_ROUNDS=30

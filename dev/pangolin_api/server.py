@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from threading import Event, Lock, RLock
+from threading import Event, Lock, RLock, Semaphore
 from types import TracebackType
 from typing import Literal, Self
 
@@ -27,7 +27,8 @@ from dev.pangolin_api.targets import is_checked
 from dev.pangolin_api.visitors import Reach, Visitor
 
 ORG = "home"
-MEASURED = 0.028  # seconds for which argon2 verifies a key, one request at a time
+MEASURED = 0.028  # seconds for which argon2 verifies a key
+KEY_THREADS = 4  # Node's worker threads, on which Pangolin does that
 HANG = 600  # seconds
 
 
@@ -82,14 +83,14 @@ class Pangolin:
         raw: Whether it allows TCP and UDP resources, as `flags.allow_raw_resources` does.
         alter: Changes each answer before it is sent; see `each_row`.
         tls: Whether it serves HTTPS, with the certificate `ca`.
-        pace: The seconds for which it verifies a key, one request at a time; 0 does not wait.
+        pace: The seconds for which it verifies a key, on one of four threads; 0 does not wait.
         watch: Called after each request, before its answer is sent; and before that for
             the moment in which a lock that is replaced is absent.
         dashboard: The host of the dashboard.
         has_api_host: Whether `url` serves the API below `/v1`, as a host of its own does. If not,
             it is the dashboard's address. `integration_url` works in both cases.
         key: The key of the organisation.
-        busy: The seconds that it has worked so far, waiting for clients not included.
+        busy: The least time that its answers so far could take, with all its threads at work.
     """
 
     version: Version = NEWEST
@@ -117,7 +118,7 @@ class Pangolin:
         self._gaps: list[tuple[Route, ...]] = []
         self._faults = Faults()
         self._change = RLock()
-        self._argon2 = Lock()
+        self._argon2 = Semaphore(KEY_THREADS)
         self._flight = Lock()
         self._listener: Listener | None = None
         self._over = Event()
@@ -295,10 +296,10 @@ class Pangolin:
                 self.in_flight -= 1
 
     def _respond(self, request: Request, fault: Fault | None) -> Answer | None:
-        if self.pace and not self._api.is_public(request):
+        verifying = self.pace if self.pace and not self._api.is_public(request) else 0.0
+        if verifying:
             with self._argon2:
-                time.sleep(self.pace)
-                self.busy += self.pace
+                time.sleep(verifying)
         with self._change:
             started, self._gaps = time.perf_counter(), []
             answer = self.answer(request) if fault is None or fault.effect else None
@@ -311,7 +312,7 @@ class Pangolin:
                 request.method, request.target, answer.status if answer else 0, request.body
             )
             self.log.append(entry)
-            self.busy += time.perf_counter() - started
+            self.busy += verifying / KEY_THREADS + time.perf_counter() - started
             if self.watch is not None:
                 for routes in (*self._gaps, self.routes):
                     self.watch(Moment(entry, routes))

@@ -13,6 +13,7 @@ from bench.observer import Observer
 from bench.options import Options
 from bench.stage import moved
 from bench.table import Sample
+from bench.usage import classify_process
 from dev.harness.workspace import Workspace
 from dev.toolchain import ControlPlaneBinaries, Engine, Toolchain
 from tests.support.waiting import until
@@ -163,9 +164,26 @@ def test_added_changed_and_removed_objects_have_moved() -> None:
 def test_the_bench_runs_pic_up_or_plain_pulumi() -> None:
     pic, plain = commands.pic_up(PROJECT), commands.plain_up(PROJECT)
 
-    assert pic.words == ("/project/.venv/bin/python", "-m", "pic", "up", "--stack", "dev")
-    assert plain.words[:5] == ("/tools/bin/pulumi", "up", "--yes", "--skip-preview", "--stack")
-    assert plain.environment["PULUMI_SKIP_CHECKPOINTS"] == "true"
+    assert pic.words[5:] == ("/project/.venv/bin/python", "-m", "pic", "up", "--stack", "dev")
+    assert plain.words[5:10] == ("/tools/bin/pulumi", "up", "--yes", "--stack", "dev")
+    assert pic.words[:5] == plain.words[:5] == commands.WITH_DEFAULTS
+    assert pic.environment == plain.environment == {}
+
+
+@pytest.mark.parametrize(
+    ("line", "kind"),
+    [
+        ("/bin/pulumi up --yes", "engine"),
+        ("/home/plugins/pulumi-resource-kubernetes 127.0.0.1:1", "Kubernetes plugin"),
+        ("python -u -m pic.pangolin_api.plugin 127.0.0.1:1", "provider"),
+        ("python -u /bin/pulumi-language-python-exec --monitor 127.0.0.1:1", "pic"),
+        ("python -m pic up", "pic"),
+        ("python -P host.py --parent 1 --runner /bin/pulumi-language-python-exec", "other"),
+        ("python -m pip list", "other"),
+    ],
+)
+def test_processor_time_goes_to_the_kind_of_each_process(line: str, kind: str) -> None:
+    assert classify_process(line.split()) == kind
 
 
 def test_yardsticks_run_with_their_default_settings() -> None:

@@ -264,7 +264,7 @@ def test_each_request_with_a_key_takes_its_time() -> None:
         call = Caller(server)
         call("GET", "/org/home/sites")
         call.full("GET", "/")
-        assert server.busy >= 0.02
+        assert server.busy >= 0.02 / 4
         assert server.most_at_once == 1
 
 
