@@ -1,5 +1,6 @@
 """Runs the program under `pulumi up`."""
 
+import gc
 import signal
 
 import pulumi
@@ -9,6 +10,8 @@ from pic.core.errors import SettingsError
 
 # Ctrl-C during the imports below would print a traceback.
 signal.signal(signal.SIGINT, signal.SIG_DFL)
+# They make many objects and no garbage.
+gc.disable()
 
 try:
     windows.refuse("the Pulumi program of pic")

@@ -7,8 +7,8 @@ from pic.backend import state as states
 from pic.backend.state import STACK_TYPE, StackState
 from pic.core.json_values import MalformedError, Raw, as_list, as_map, as_str
 from pic.model.notices import Ref
+from pic.model.resource_types import COMPONENT_TYPE
 
-TYPE = "pic:index:Exposure"
 # The output of a component with its `ComponentRecord`.
 OUTPUT = "pic"
 FORMAT = 1
@@ -115,7 +115,7 @@ def find(listed: Sequence[Raw]) -> Mapping[str, StoredComponent]:
         MalformedError: One has another shape.
     """
     found = {}
-    for entry in (resource for resource in listed if resource.get("type") == TYPE):
+    for entry in (resource for resource in listed if resource.get("type") == COMPONENT_TYPE):
         urn = as_str(entry.get("urn"))
         outputs = as_map(entry.get("outputs"), "outputs")
         children = [

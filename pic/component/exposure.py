@@ -8,10 +8,10 @@ from typing import Literal, Never, NotRequired, TypedDict
 import pulumi
 from pulumi import Input
 
-from pic.backend import components
 from pic.component import arguments, deployment
 from pic.core import component_wording, wording
 from pic.engine.declare import interrupts
+from pic.model.resource_types import COMPONENT_TYPE
 
 type _Names = Input[Sequence[Input[str]]]
 # Programs list its values with `get_args`, which finds none in a `type` statement.
@@ -316,5 +316,5 @@ class Exposure(pulumi.ComponentResource):
         deployment.claim_name(name, opts)
         interrupts.exit_on_interrupt()
         # The engine would show each changed input as a change of the component itself.
-        super().__init__(components.TYPE, name, None, opts)
+        super().__init__(COMPONENT_TYPE, name, None, opts)
         self.hosts = deployment.start(self, name, ingresses, values, opts)

@@ -9,12 +9,12 @@ from google.protobuf.json_format import MessageToDict
 from pulumi.provider import ConstructResult, Provider
 from pulumi.provider.server import ProviderServicer
 
-from pic.backend import components
 from pic.component import arguments, wire
 from pic.component import program as programs
 from pic.component.exposure import Exposure
 from pic.component.program import Program
 from pic.core import component_wording, wording
+from pic.model.resource_types import COMPONENT_TYPE
 from pic.package.schema import build_schema
 from pic.settings.fields import FIELDS
 
@@ -85,8 +85,8 @@ class _Construction(Provider):
         inputs: pulumi.Inputs,
         options: pulumi.ResourceOptions | None = None,
     ) -> ConstructResult:
-        if resource_type != components.TYPE:
-            raise pulumi.RunError(f"pic has no {resource_type}: its component is {components.TYPE}")
+        if resource_type != COMPONENT_TYPE:
+            raise pulumi.RunError(f"pic has no {resource_type}: its component is {COMPONENT_TYPE}")
         values: dict[str, Any] = {
             key: pulumi.Output.from_input(value) if pulumi.contains_unknowns(value) else value
             for key, value in inputs.items()

@@ -5,11 +5,11 @@ from datetime import timedelta
 from types import NoneType, UnionType
 from typing import get_args, get_origin, get_type_hints
 
-from pic.backend import components
 from pic.component.arguments import describe_argument
 from pic.component.exposure import Access
 from pic.core.component_wording import Package
 from pic.core.json_values import Raw
+from pic.model.resource_types import COMPONENT_TYPE
 from pic.settings.fields import FIELDS, Settings
 
 HOST = "pic:index:Host"
@@ -101,7 +101,7 @@ def build_schema(version: str) -> Raw:
         "version": version,
         "description": "Exposes Kubernetes Ingresses through Pangolin.",
         "license": "Apache-2.0",
-        "resources": {components.TYPE: exposure},
+        "resources": {COMPONENT_TYPE: exposure},
         "types": {
             HOST: _build_object_type(_OF_HOST, ["url", "access", "namespace", "sources"]),
             GATEWAY: _build_object_type(_OF_GATEWAY, ["gateway"]),

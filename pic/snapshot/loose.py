@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from pic.core.json_values import Raw, as_str
 from pic.model.names import GATEWAY_API
 from pic.model.notices import Ref
-from pic.settings.kinds import BY_NAME, NAMESPACE_KIND, Kind
+lazy from pic.settings import kinds
 
 
 def get_map(value: object, *path: str) -> Raw:
@@ -76,13 +76,13 @@ def get_api_group(body: Raw) -> str:
     return as_str(body.get("apiVersion")).rpartition("/")[0]
 
 
-def find_listed_kind(body: Raw) -> Kind | None:
+def find_listed_kind(body: Raw) -> kinds.Kind | None:
     """Return the row of `KINDS` for an object, whatever its version; None for another kind."""
-    kind = BY_NAME.get(as_str(body.get("kind")))
+    kind = kinds.BY_NAME.get(as_str(body.get("kind")))
     # A file of a namespace does not say whether the cluster is deleting it.
     return (
         kind
-        if kind and kind is not NAMESPACE_KIND and kind.is_in_group(get_api_group(body))
+        if kind and kind is not kinds.NAMESPACE_KIND and kind.is_in_group(get_api_group(body))
         else None
     )
 

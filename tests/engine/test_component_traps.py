@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from dev.harness.faults import Fault
-from pic.backend import components
+from pic.model.resource_types import COMPONENT_TYPE
 from tests.engine.component_project import open_project
 from tests.engine.stage import Cluster
 from tests.support.admin_api import api_of
@@ -60,7 +60,7 @@ def deploy(project, *program, **env):
 
 def all_of_pic(project):
     """Return what is live, and what the state has of the component."""
-    ours = (it for it in project.resources if components.TYPE in it["urn"])
+    ours = (it for it in project.resources if COMPONENT_TYPE in it["urn"])
     return {
         "live": live(project),
         "state": {it["urn"]: (it.get("id"), it.get("outputs")) for it in ours},

@@ -20,10 +20,10 @@ from pulumi.provider.experimental.provider import Provider
 from pulumi.provider.experimental.server import ProviderServicer
 from pulumi.runtime.proto import provider_pb2_grpc
 
-from pic.backend import components
 from pic.core import component_wording, envelope, lazy_imports, runner_commands, wording
 from pic.core.errors import FailureClass, PicError, TargetError
 from pic.core.version import spell_for_pulumi
+from pic.model.resource_types import COMPONENT_TYPE
 from pic.targets.base import partial
 
 DISTRIBUTION = "pangolin-ingress-controller"
@@ -36,10 +36,13 @@ _OPTIONS = (
     ("grpc.server_max_unrequested_time_in_server", 30 * 60),
 )
 # A provider of resources prints no table, and asks an `auth-provider` in a process of its own.
+# It loads the code for Secrets when the engine configures it.
 UNUSED = (
     "pic.cluster.kubeconfig.client",
     "pic.cluster.kubeconfig.config",
     "pic.core.text.tabulate",
+    "pic.pangolin_api.plugin.Secrets",
+    "pic.snapshot.loose.kinds",
 )
 
 
@@ -49,7 +52,7 @@ def _wrap_with_plain_errors(method: Callable[..., Awaitable[Any]]) -> Any:
     async def call_method(servicer: Any, request: Any, context: Any) -> Any:
         # Each component has its own providers, and the URN names the types of a resource's parents.
         # Nothing names the language of the program, so arguments are spelled as in the schema.
-        if f"{components.TYPE}$" in getattr(request, "urn", ""):
+        if f"{COMPONENT_TYPE}$" in getattr(request, "urn", ""):
             wording.set_renderer(component_wording.Package())
         try:
             return await method(servicer, request, context)

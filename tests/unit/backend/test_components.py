@@ -10,16 +10,14 @@ from pic.backend.components import ComponentRecord
 from pic.core.json_values import MalformedError
 from pic.model.names import BUCKET_TYPE
 from pic.model.notices import Ref
-from pic.model.resource_types import RECORD_TYPE
+from pic.model.resource_types import COMPONENT_TYPE, RECORD_TYPE
 from tests.support import states
 from tests.support.deployed import TYPE
 from tests.support.wording import says
 
 HEAD = "urn:pulumi:prod::infra::"
 STACK = {"urn": f"{HEAD}pulumi:pulumi:Stack::infra-prod", "type": "pulumi:pulumi:Stack"}
-RECORD = ComponentRecord(
-    f"{HEAD}{components.TYPE}::public", "infra.prod.public", {"clusterId": "c"}
-)
+RECORD = ComponentRecord(f"{HEAD}{COMPONENT_TYPE}::public", "infra.prod.public", {"clusterId": "c"})
 A, B = "a.example.com", "b.example.com"
 
 
@@ -29,7 +27,7 @@ def below(parent, kind, name, **more):
 
 
 def component(name, parent=STACK, **more):
-    return below(parent, components.TYPE, name, **more)
+    return below(parent, COMPONENT_TYPE, name, **more)
 
 
 def children(parent, host):

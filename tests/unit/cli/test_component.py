@@ -9,6 +9,7 @@ from pic.backend import components, plugins
 from pic.backend.components import ComponentRecord
 from pic.cli import foreign
 from pic.model.notices import Ref
+from pic.model.resource_types import COMPONENT_TYPE
 from pic.settings.stack_file import StackFile
 from tests.support import states
 from tests.support.api import CLUSTER, REMEMBERING, fill_cluster, ingress, live_object, serving
@@ -32,12 +33,12 @@ class Checkout(FakeCheckout):
 
 
 def component(name="public", sources=WEB, **settings):
-    urn = f"urn:pulumi:dev::infra::{components.TYPE}::{name}"
+    urn = f"urn:pulumi:dev::infra::{COMPONENT_TYPE}::{name}"
     # The live objects of these tests have the label of a stack prod.
     record = ComponentRecord(
         urn, "prod", {"clusterId": CLUSTER, **REMEMBERING, **settings}, sources
     )
-    return {"urn": urn, "type": components.TYPE, "outputs": {components.OUTPUT: record.stored}}
+    return {"urn": urn, "type": COMPONENT_TYPE, "outputs": {components.OUTPUT: record.stored}}
 
 
 @pytest.fixture

@@ -14,8 +14,8 @@ from pulumi.runtime import rpc
 from pulumi.runtime.proto import provider_pb2, resource_pb2, resource_pb2_grpc
 
 from dev.gateway_api.objects import route
-from pic.backend.components import TYPE
 from pic.component.program import Outside, Program
+from pic.model.resource_types import COMPONENT_TYPE
 from pic.package import provider
 from tests.support import api
 from tests.support.component_mocks import INGRESS
@@ -82,7 +82,7 @@ def construct(monkeypatch):
     address = f"127.0.0.1:{server.add_insecure_port('127.0.0.1:0')}"
     server.start()
 
-    def construct(inputs, token=TYPE, name="public"):
+    def construct(inputs, token=COMPONENT_TYPE, name="public"):
         request = provider_pb2.ConstructRequest(
             project="infra", stack="prod", type=token, name=name, monitorEndpoint=address
         )
@@ -160,7 +160,7 @@ def test_a_second_process_of_pic_is_explained_and_any_other_error_passes(constru
 
 
 def test_another_type_is_refused(construct):
-    assert says(construct({}, "pic:index:Protection"), TYPE)
+    assert says(construct({}, "pic:index:Protection"), COMPONENT_TYPE)
 
 
 def test_the_schema_has_the_version_of_the_plugin():

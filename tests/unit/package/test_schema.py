@@ -4,13 +4,13 @@ import inspect
 import json
 
 import pic
-from pic.backend import components
+from pic.model.resource_types import COMPONENT_TYPE
 from pic.package.schema import GATEWAY, HOST, build_schema
 from pic.settings.fields import FIELDS
 from pic.settings.proxy_entries import GatewayEntry
 
 SCHEMA = json.loads(json.dumps(build_schema("1.2.3")))
-INPUTS = SCHEMA["resources"][components.TYPE]["inputProperties"]
+INPUTS = SCHEMA["resources"][COMPONENT_TYPE]["inputProperties"]
 
 
 def test_each_argument_of_python_is_an_input_with_a_description_in_its_own_terms():
