@@ -304,7 +304,8 @@ NAMES = {
 
 def _with_parts(access: Access, parts: Mapping[str | Option, Any]) -> Access:
     """Return a copy with some parts replaced: fields by their names, and options."""
-    changes = {part: value for part, value in parts.items() if isinstance(part, str)}
+    fields = ((part, value) for part, value in parts.items() if isinstance(part, str))
+    changes = {part: value for part, value in fields if getattr(access, part) != value}
     options = {part: value for part, value in parts.items() if isinstance(part, Option)}
     if options:
         changes["pass_through"] = access.pass_through.with_values(options)

@@ -224,7 +224,8 @@ class AccessPolicy:
         """
         if found is OPEN:
             return self
-        return replace(found, managed=_NO_PARTS).with_parts_from(self, self.managed)
+        unmanaged = replace(found, managed=_NO_PARTS) if found.managed else found
+        return unmanaged.with_parts_from(self, self.managed)
 
     def to_access(self, access: Access) -> Access:
         """Return a copy of `access` with this policy's rules, members, whitelist and credentials.

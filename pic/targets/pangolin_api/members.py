@@ -168,7 +168,7 @@ def _format_names(names: Sequence[str]) -> str:
 
 def _with_list(access: Access, part: str, names: tuple[str, ...]) -> Access:
     lists: dict[str, Any] = {part: names}
-    return replace(access, **lists)
+    return access if getattr(access, part) == names else replace(access, **lists)
 
 
 def _find_unusable_names(access: Access, members: Members, org: str) -> Iterator[Cause]:

@@ -7,7 +7,7 @@ from typing import Any
 
 from pic.core.json_values import Raw, as_list, as_map
 from pic.model import field_paths, serialise
-from pic.model.access_control.access import NO_ACCESS, as_json
+from pic.model.access_control.access import as_json
 from pic.model.backends import Backend
 from pic.model.resources import FieldChange
 from pic.model.serialise import Json
@@ -51,6 +51,8 @@ def compare_specs(planned: Spec, live: Spec, *, listed_only: bool) -> Iterator[F
     new = _make_comparable(planned, listed_only=listed_only)
     old = _make_comparable(live, listed_only=listed_only)
     old = replace(old, targets=align_backends(new.targets, old.targets))
+    if replace(new, access=new.access.with_defaults(old.access)) == old:
+        return
     absent = _build_null_backend_fields((*new.targets, *old.targets))
     view = _serialise_spec(new, absent)
     if any(backend.health and backend.health.port for backend in old.targets):
@@ -68,7 +70,7 @@ def _agrees_with_list(planned: Spec, live: Spec) -> bool:
     """
     return (
         _LISTED_FIELDS(planned) == _LISTED_FIELDS(live)
-        and planned.access in (NO_ACCESS, live.access)
+        and planned.access.with_defaults(live.access) == live.access
         and sorted(map(_ADDRESS, planned.targets)) == sorted(map(_ADDRESS, live.targets))
     )
 
