@@ -75,7 +75,7 @@ def _check_project_file(context: DoctorContext) -> Iterator[Finding]:
         yield make_failure(name, f"{PROJECT_FILE} has {reason}", remedy, USAGE)
     elif project_file.asks_for_refresh(context.root):
         advice = "delete that line. pulumi up repairs hosts without a refresh, and is then faster"
-        yield make_pass(name, f"{PROJECT_FILE} has options.refresh: always", advice)
+        yield make_warning(name, f"{PROJECT_FILE} has options.refresh: always", advice)
     else:
         yield make_pass(name, f"{PROJECT_FILE} is a project of pic")
     if not reason:

@@ -119,7 +119,8 @@ def make_exporter() -> Export:
 def _describe_holds(held: object) -> str | None:
     """Return one line about the entries of the output `held`; None without any."""
     hosts = {as_str(as_map(entry, "held").get("host")) for entry in as_list(held, "held")}
-    return f"Held for approval: {format_first_names(sorted(hosts))}" if hosts else None
+    names = format_first_names(sorted(hosts))
+    return f"Held for approval: {names}. Run pic diff to see how to approve" if hosts else None
 
 
 def collect_written_hosts(changes: Changes) -> frozenset[str]:
