@@ -89,7 +89,7 @@ plugin.main({argument})"""
 def test_a_provider_that_reads_secrets_loads_their_code_when_it_is_configured():
     code = "from pic.pangolin_api import plugin; plugin.make_secrets_opener({})('', '')"
 
-    assert list_pending_names(code) <= set(serving.UNUSED) - {"pic.pangolin_api.plugin.Secrets"}
+    assert list_pending_names(code) <= set(serving.UNUSED)
 
 
 @pytest.mark.slow

@@ -304,8 +304,9 @@ NAMES = {
 
 def _with_parts(access: Access, parts: Mapping[str | Option, Any]) -> Access:
     """Return a copy with some parts replaced: fields by their names, and options."""
+    # Equal rules may differ in their spelling, so only the very same value is no change.
     fields = ((part, value) for part, value in parts.items() if isinstance(part, str))
-    changes = {part: value for part, value in fields if getattr(access, part) != value}
+    changes = {part: value for part, value in fields if getattr(access, part) is not value}
     options = {part: value for part, value in parts.items() if isinstance(part, Option)}
     if options:
         changes["pass_through"] = access.pass_through.with_values(options)

@@ -36,12 +36,10 @@ _OPTIONS = (
     ("grpc.server_max_unrequested_time_in_server", 30 * 60),
 )
 # A provider of resources prints no table, and asks an `auth-provider` in a process of its own.
-# It loads the code for Secrets when the engine configures it.
 UNUSED = (
     "pic.cluster.kubeconfig.client",
     "pic.cluster.kubeconfig.config",
     "pic.core.text.tabulate",
-    "pic.pangolin_api.plugin.Secrets",
     "pic.snapshot.loose.kinds",
 )
 
