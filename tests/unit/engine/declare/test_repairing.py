@@ -1,17 +1,22 @@
 """Tests which declarations get a repair, and that a provider then sees one."""
 
+import asyncio
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
 from pic.backend.state import StackState
+from pic.core.errors import PangolinError
 from pic.engine.declare.repairing import with_repairs
 from pic.model.names import BUCKET_TYPE, REPAIRS_ANNOTATION
 from pic.model.resource_types import PUBLIC_TYPE, RECORD_TYPE
 from pic.model.resources import LiveRecord, Record
 from pic.planning.record_changes import RecordChanges, RecordUpdate
 from pic.targets.base.interface import Declaration, Declarations, Provider
+from pic.targets.base.values import wrap_values
 from pic.targets.pangolin_api.provider import resource
+from pic.targets.pangolin_api.provider.provider import PangolinProvider
 from pic.targets.pihole.provider.resource import find_differences
 from tests.support.deployed import make_context
 
@@ -82,3 +87,20 @@ def test_a_config_map_without_its_labels_is_updated():
     repaired = repair(BUCKET_TYPE, Declaration("register-7", BUCKET), {"inputs": BUCKET}, context)
 
     assert (repaired.replaces, get_count(repaired)) == (False, "1")
+
+
+def test_the_provider_spares_only_the_resource_of_a_lost_host():
+    stored = {"host": HOST}
+    repaired = repair(PUBLIC_TYPE, Declaration(HOST, stored), {"inputs": stored}).inputs
+    # It is not configured, so each attempt to reach Pangolin fails.
+    provider = PangolinProvider(connect=None)
+    state = wrap_values(stored)
+
+    def delete(urn, inputs):
+        diff = SimpleNamespace(urn=urn, old_state=state, new_inputs=wrap_values(inputs))
+        asyncio.run(provider.diff(diff))
+        asyncio.run(provider.delete(SimpleNamespace(urn=urn, resource_id="3", properties=state)))
+
+    delete("lost", repaired)
+    with pytest.raises(PangolinError):
+        delete("private", {**stored, "private": True})
